@@ -74,7 +74,10 @@ def neutral_form(data):
             "prev_log_term": min(index - 1, 1), "entries": [{"term": 1, "command": index}]}
 
 if __name__ == "__main__":
+    seen = set()
     for write in map(json.loads, sys.stdin):
+        assert write["bytes"] not in seen, "a decoder with a state would be confused"
+        seen.add(write["bytes"])
         print(json.dumps([neutral_form(base64.b64decode(write["bytes"]))]), flush=True)
 '''
 
@@ -257,6 +260,17 @@ class PrivateEncoding(WithCheck):
 
     def test_a_decoder_gives_the_messages(self) -> None:
         self.assert_judged("sends", decoder=["python3", "-SB", "{target}/decoder.py"])
+
+    def test_a_decoder_gets_no_line_twice_when_its_run_saves_a_checkpoint(self) -> None:
+        self.write("kv/node.py", NODE)
+        self.write("kv/decoder.py", DECODER)
+        self.describe(nodes=2, setup=["sleep", "3"],
+                      protocol={"name": "raft", "decoder": ["python3", "{target}/decoder.py"]},
+                      start=["python3", "-SB", "{target}/node.py", "{node}", "sends", "patient"])
+        for name in "ab":
+            self.write(f"steps/{name}.yaml", "steps: [writes: 1, await: 2s]")
+        said = self.run_program("test steps --target kv --env virtual --jobs 1").stdout
+        self.assertIn("VALID: all 2 scenarios", said)
 
     def test_nodes_print_their_messages(self) -> None:
         self.assert_judged("prints", printed=True)

@@ -158,7 +158,7 @@ class Attempt {
     } else if (is == "note") {
       if (run_.note) run_.note(body.at("text"));
     } else if (is == "decode") {
-      decode(message.files.at(0), channel);
+      decode(message.files.at(0), body.at("from the start"), channel);
     } else if (is == "loop") {
       const std::vector<char> path = body.at("executable");  // It need not be UTF-8.
       loop_ = {body.at("since"), {path.begin(), path.end()}, body.at("address"), body.at("length")};
@@ -180,8 +180,8 @@ class Attempt {
   }
 
   // The answers take the place of the lines in their file.
-  void decode(const FileDescriptor& file, local::Channel& channel) {
-    if (!decoder_) decoder_.emplace(run_.messages.mapping->decoder);
+  void decode(const FileDescriptor& file, bool is_from_start, local::Channel& channel) {
+    if (is_from_start || !decoder_) decoder_.emplace(run_.messages.mapping->decoder);
     const Result<std::string> answers = decoder_->answer(read_extent(file, {0, length_of(file)}));
     json reply{{"is", "decoded"}};
     if (!answers) reply["error"] = answers.error().message;

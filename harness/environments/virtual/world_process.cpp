@@ -65,8 +65,8 @@ json take_message(OrderedRun& ordered) {
   return body;
 }
 
-// The decoder runs outside of the world. A run that goes on from a checkpoint is another process,
-// and has a new decoder, which must first see all earlier lines.
+// The decoder runs outside of the world. A run goes on in another process after it has saved or
+// restored a checkpoint. It then gets a new decoder, which must first see all earlier lines.
 messages::MessageTap::Decode decoder_behind(OrderedRun& ordered) {
   return [&ordered, owner = pid_t{0}](const std::vector<std::string>& lines,
                                       std::size_t first) mutable -> Result<std::string> {
@@ -75,7 +75,7 @@ messages::MessageTap::Decode decoder_behind(OrderedRun& ordered) {
     std::string text;
     for (std::size_t i = begin; i < lines.size(); ++i) text.append(lines[i]).push_back('\n');
     if (!file.is_open() || file.write(text) != 0 ||
-        !ordered.channel.send({{"is", "decode"}}, {file.get()}))
+        !ordered.channel.send({{"is", "decode"}, {"from the start", begin == 0}}, {file.get()}))
       return local::system_failure("the decoder cannot be asked");
     json said = take_message(ordered);
     while (said["is"] == "stop") said = take_message(ordered);
