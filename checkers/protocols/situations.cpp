@@ -83,6 +83,10 @@ void Situations::see_arrived(const SentMessage& message) {
     latest = std::max(latest, message.sent_order);
     see_entries_arrived(message, to);
   }
+  // A node may take a snapshot without a reply that shows it, as in etcd.
+  if (message.kind == MessageKind::snapshot && message.term >= to.term &&
+      message.log_term != kUnknown && message.index > to.last.index)
+    to.last = {message.index, message.log_term};
 }
 
 // A request tests one reason for a refusal only if no other reason applies. A log is tested by a

@@ -121,12 +121,16 @@ class DryRun {
     const bool steers = is_among(step.verb, "stand elect");
     if (steers && roles.at("nodes").front().size() > 1)
       return fmt::format("'{}' takes one node", step.verb);
-    if (target_.protocol != nullptr) return "";
+    if (has_readable_protocol(target_, plan_)) return "";
+    const auto unreadable = [this] {
+      if (target_.protocol == nullptr) return lacks("protocol");
+      return fmt::format("the messages of {} can be read only with --env sim", target_.name);
+    };
     const auto has_it = [&step](const std::string& field) { return step.has(field); };
-    if (steers || std::ranges::any_of(words_of(kMessageFields), has_it)) return lacks("protocol");
+    if (steers || std::ranges::any_of(words_of(kMessageFields), has_it)) return unreadable();
     for (const std::string& kind : kinds_of(step)) {
-      if (message_kind_named(kind))
-        return fmt::format("{}, so no message has the kind '{}'", lacks("protocol"), kind);
+      if (message_kind_named(kind) || is_among(kind, "entries entries-reply"))
+        return fmt::format("{}, so no message has the kind '{}'", unreadable(), kind);
     }
     return "";
   }

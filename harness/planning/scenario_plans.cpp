@@ -160,14 +160,22 @@ std::string missing_promise(const scenario::Scenario& scenario, const TestPlan& 
   const Survival survival =
       require<UsageError>(find_target(plan.target)).survival.with(plan.settings);
   const Pool pool = pool_for(plan);
+  const auto has_share = [](const Pool& of, const std::string& name) {
+    const auto found = std::ranges::find(of.nemeses, name, &Pool::Nemesis::name);
+    return found != of.nemeses.end() && found->share > 0;
+  };
   const auto is_drawn = [&](const std::string& name) {
     // A slow disk needs no promise, although random runs draw it only for several nodes.
     if (name == kSlowDiskNemesis && traits_of(plan.environment).emulates_kernel)
       return pool.has_points;
+    // Random changes leave two voters, and so need three nodes. A step may leave a single voter.
+    if (name == "membership" && plan.nodes == 2) {
+      TestPlan larger = plan;
+      larger.nodes = 3;
+      return has_share(pool_for(larger), name);
+    }
     // The list of a pool lacks `message`, but a system that survives partitions survives that, too.
-    const std::string drawn = name == kMessageNemesis ? "partition" : name;
-    const auto found = std::ranges::find(pool.nemeses, drawn, &Pool::Nemesis::name);
-    return name == "none" || (found != pool.nemeses.end() && found->share > 0);
+    return name == "none" || has_share(pool, name == kMessageNemesis ? "partition" : name);
   };
   for (const Hardship& hardship : hardships()) {
     const std::string& ingredient = hardship.ingredients.front();

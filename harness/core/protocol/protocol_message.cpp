@@ -87,6 +87,9 @@ void add_kinds(const SentMessage& message, std::vector<std::string>& kinds) {
   if (subject.kind == MessageKind::append || subject.kind == MessageKind::accept) {
     kinds.emplace_back(subject.entries.empty() ? "heartbeat" : "entries");
     if (message.request) kinds.back() += "-reply";
+  } else if (subject.kind == MessageKind::append_reply ||
+             subject.kind == MessageKind::accept_reply) {
+    kinds.emplace_back("entries-reply");  // Its request is not known, and may have had entries.
   }
 }
 

@@ -34,10 +34,16 @@ std::string hint_at_kinds(const std::vector<std::string>& wanted, const MessageC
   std::vector<std::string> shown(seen.begin(), seen.end());
   const auto was_seen = [&shown](const std::string& kind) { return selects(kind, shown); };
   if (wanted.empty() || std::ranges::any_of(wanted, was_seen)) return "";
+  if (shown.empty()) return "; no message had a known kind";
   constexpr std::size_t kMaxShown = 20;
-  shown.resize(std::min(shown.size(), kMaxShown));
-  return shown.empty() ? "; no message had a known kind"
-                       : fmt::format("; the run's kinds so far: {}", fmt::join(shown, ", "));
+  const std::size_t left_out = shown.size() - std::min(shown.size(), kMaxShown);
+  if (left_out > 0) {  // The kinds of the protocol say more than names on the wire.
+    std::ranges::stable_partition(
+        shown, [](const std::string& kind) { return message_kind_named(kind).has_value(); });
+    shown.resize(kMaxShown);
+    shown.push_back(fmt::format("and {} more", left_out));
+  }
+  return fmt::format("; the run's kinds so far: {}", fmt::join(shown, ", "));
 }
 
 }  // namespace

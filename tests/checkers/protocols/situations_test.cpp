@@ -112,6 +112,13 @@ TEST_F(RaftSituations, SnapshotsMeetShorterLongerAndConflictingLogs) {
   EXPECT_THAT(reached(), ElementsAre("outdated-snapshot", "snapshot", "snapshot-over-conflict"));
 }
 
+TEST_F(RaftSituations, ASnapshotIsOutdatedByALaterOneThatGotNoReply) {
+  x_.deliver(kN1, kN3, snapshot(1, {1, 5}));
+  EXPECT_THAT(reached(), ElementsAre("snapshot"));
+  x_.deliver(kN1, kN3, snapshot(1, {1, 3}));
+  EXPECT_THAT(reached(), ElementsAre("outdated-snapshot", "snapshot"));
+}
+
 TEST_F(RaftSituations, SurviveTheirMarkAndMayBeMissingFromIt) {
   x_.deliver(kN1, kN3, snapshot(1, {1, 2}));
   const MessageTally tally = x_.report().tally;

@@ -102,6 +102,14 @@ TEST(MessageTap, NamesAWriteByTheMessagesThatItCompletes) {
   EXPECT_EQ(cluster.send(1, 0, R"({"term": 1, "success": false})")->point, "append-reply no");
 }
 
+TEST(MessageKinds, AReplyWhoseRequestIsUnknownMayAnswerEntries) {
+  SentMessage reply;
+  reply.kind = MessageKind::append_reply;
+  std::vector<std::string> kinds;
+  add_kinds(reply, kinds);
+  EXPECT_THAT(kinds, ElementsAre("append-reply", "entries-reply"));
+}
+
 TEST(MessageTap, PairsPipelinedRepliesOfHttp) {
   const auto http = [](const char* line, std::string_view body) {
     return fmt::format("{}\r\nContent-Length: {}\r\n\r\n{}", line, body.size(), body);

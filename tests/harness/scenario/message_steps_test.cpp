@@ -112,5 +112,14 @@ TEST(MessageSteps, AreCheckedBeforeTheRun) {
   EXPECT_THAT(obstacle("release: vote", 3), HasSubstr("'allow'"));
 }
 
+TEST(MessageSteps, NameNoKindThatCannotBeRead) {
+  for (const std::string steps : {"drop: entries", "hold: vote", "elect: follower"}) {
+    TestPlan plan = plan_for(steps);
+    plan.environment = "virtual";
+    const auto found = find_obstacle(require(steps_of(plan)), plan);
+    EXPECT_THAT(found ? found->what : "", HasSubstr("only with --env sim")) << steps;
+  }
+}
+
 }  // namespace
 }  // namespace faultline::scenario::message_steps_test

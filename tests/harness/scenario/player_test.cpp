@@ -65,6 +65,11 @@ TEST(Catalogue, IsValidOnCorrectSystemsAndReplaysFromItsSchedule) {
   }
 }
 
+TEST(Catalogue, ChangesTheMembersOfTwoNodes) {
+  const TestPlan plan = plan_with("steps: [writes: 1, remove-member: follower]", {.nodes = 2});
+  EXPECT_EQ(missing_promise(require(steps_of(plan)), plan), "");
+}
+
 TEST(Catalogue, WorksWithEveryWorkload) {
   int tried = 0;
   for (const WorkloadEntry& entry : workloads()) {
