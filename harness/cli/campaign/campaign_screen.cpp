@@ -39,13 +39,25 @@ void print_distinct_failures(const CampaignSummary& summary, std::size_t lines_l
     print_under("", {fmt::format("and {} more on the page", causes.size() - room)});
 }
 
+// The lines on rules are adjacent, and may be many.
+void shorten_rules(CampaignOverview::Facts& facts) {
+  constexpr std::ptrdiff_t kMaxLines = 2;
+  const auto is_on_rules = [](const auto& fact) { return fact.first == "rules"; };
+  const auto first = std::ranges::find_if(facts, is_on_rules);
+  const auto end = std::find_if_not(first, facts.end(), is_on_rules);
+  if (end - first <= kMaxLines) return;
+  first[kMaxLines - 1].second += "; the page has more";
+  facts.erase(first + kMaxLines, end);
+}
+
 }  // namespace
 
 void print_screen(const CampaignState& state, const CampaignSummary& summary) {
   // The title, the headings, the next step, the verdict and the places take the other nine of 30.
   constexpr std::size_t kLines = 21;
-  const CampaignOverview overview =
+  CampaignOverview overview =
       overview_of(state.campaign, state.records, summary, state.code.measured);
+  shorten_rules(overview.untested);
   const std::vector<std::string> code =
       state.code.measured.empty() ? std::vector<std::string>() : words_of(state.code.measured);
   if (summary.cells.size() > 1) print_table(summary);

@@ -133,11 +133,7 @@ CampaignOverview overview_of(const Campaign& campaign, const std::vector<RunReco
   add("protocol", total.situations, "situations of the protocol", "never reached: ");
   add("goals", total.goals, "goals of the programs", "never reached: ");
   if (!reached.empty()) overview.tested.emplace_back("reached", some_of(reached));
-  constexpr std::size_t kMaxRules = 2;
-  Names rules = total.rules.lines();
-  if (rules.size() > kMaxRules) rules[kMaxRules - 1] += "; the page has more";
-  rules.resize(std::min(rules.size(), kMaxRules));
-  for (const std::string& line : rules) overview.untested.emplace_back("rules", line);
+  for (const std::string& line : total.rules.lines()) overview.untested.emplace_back("rules", line);
   if (summary.swept) add_gaps_of_sweep(*summary.swept, overview.untested);
   return overview;
 }
