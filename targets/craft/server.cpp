@@ -11,6 +11,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -23,10 +24,9 @@ extern "C" {
 #include <raft/uv.h>
 }
 
-namespace {
+#include "http.hpp"
 
-constexpr int kClientPort = 8000;
-constexpr int kBacklog = 128;
+namespace {
 
 struct Command {  // an entry of the log; its size must be a multiple of eight
   enum Kind : std::int32_t { kRead, kWrite, kCas };
@@ -116,32 +116,6 @@ int restore(raft_fsm* /*machine*/, raft_buffer* buffer) {
   for (const Register& each : all) node.registers[each.key] = each.value;
   raft_free(buffer->base);
   return 0;
-}
-
-// Of a client. Lives until libuv has closed it and nobody is to be answered any more.
-struct Connection {
-  uv_tcp_t stream{};
-  std::string input;
-  std::shared_ptr<Connection> self;  // until it is closed
-};
-using Asker = std::shared_ptr<Connection>;
-
-void close(Connection& connection) {
-  auto* const handle = reinterpret_cast<uv_handle_t*>(&connection.stream);
-  if (uv_is_closing(handle) != 0) return;
-  uv_close(handle,
-           [](uv_handle_t* closed) { static_cast<Connection*>(closed->data)->self.reset(); });
-}
-
-// An answer is a few bytes, and a client asks one thing at a time: they always fit.
-void answer(Connection& connection, const char* status, const std::string& body,
-            const std::string& header = "") {
-  auto* const stream = reinterpret_cast<uv_stream_t*>(&connection.stream);
-  if (uv_is_closing(reinterpret_cast<uv_handle_t*>(stream)) != 0) return;
-  std::string text = std::string("HTTP/1.1 ") + status + "\r\n" + header +
-                     "Content-Length: " + std::to_string(body.size()) + "\r\n\r\n" + body;
-  const uv_buf_t buffer = uv_buf_init(text.data(), static_cast<unsigned>(text.size()));
-  if (uv_try_write(stream, &buffer, 1) != static_cast<int>(text.size())) close(connection);
 }
 
 void answer_value(Connection& connection, std::int64_t key) {
@@ -248,54 +222,90 @@ std::optional<Command> command_in(const std::string& path) {
   return std::nullopt;
 }
 
+std::span<const raft_server> members() {
+  return {node.raft.configuration.servers, node.raft.configuration.n};
+}
+
+// Only a leader answers. It uses no barrier, since that entry would change what the nodes hold.
+void list_members(Connection& connection, bool only_learners) {
+  if (node.raft.state != RAFT_LEADER) return answer(connection, "503 No Leader", "not the leader");
+  std::string list;
+  for (const raft_server& server : members()) {
+    if (only_learners && server.role == RAFT_VOTER) continue;
+    list += std::string(list.empty() ? "\"" : ",\"") + server.address + '"';
+  }
+  answer(connection, "200 OK", "[" + list + "]");
+}
+
+struct Change {
+  struct raft_change request;
+  Asker asker;
+  raft_id id;
+  int role;  // the role that the server is to get
+};
+
+void end_change(struct raft_change* done, int status) {
+  const std::unique_ptr<Change> change(static_cast<Change*>(done->data));
+  if (status != 0) return answer(*change->asker, "504 Unknown", raft_strerror(status));
+  answer(*change->asker, "200 OK", "");
+}
+
+// The library adds a server as a spare, which gets its role by a second change.
+void assign_role(struct raft_change* request, int status) {
+  const auto* const change = static_cast<Change*>(request->data);
+  if (status == 0) status = raft_assign(&node.raft, request, change->id, change->role, end_change);
+  if (status != 0) end_change(request, status);
+}
+
+void hand_over(const Asker& asker, raft_id id) {
+  struct Transfer {
+    struct raft_transfer request;
+    Asker asker;
+  };
+  auto op = std::make_unique<Transfer>(Transfer{{}, asker});
+  op->request.data = op.get();
+  const int error = raft_transfer(&node.raft, &op->request, id, [](struct raft_transfer* done) {
+    const std::unique_ptr<Transfer> transfer(static_cast<Transfer*>(done->data));
+    answer(*transfer->asker, node.raft.state == RAFT_LEADER ? "504 Unknown" : "200 OK", "");
+  });
+  if (error != 0) return answer(*asker, "504 Unknown", raft_strerror(error));
+  static_cast<void>(op.release());
+}
+
+// `what` is add, demote, remove or lead. The library calls a learner a standby.
+void change_members(const Asker& asker, std::string_view what, raft_id id, const char* address) {
+  if (what == "lead") return hand_over(asker, id);
+  auto* const change = new Change{{}, asker, id, what == "add" ? RAFT_VOTER : RAFT_STANDBY};
+  change->request.data = change;
+  const auto all = members();
+  const auto known = std::ranges::find(all, id, &raft_server::id);
+  int error = 0;
+  if (what == "remove") {
+    if (known == all.end()) return end_change(&change->request, 0);
+    error = raft_remove(&node.raft, &change->request, id, end_change);
+  } else if (known == all.end()) {
+    error = raft_add(&node.raft, &change->request, id, address, assign_role);
+  } else {
+    (known->role == change->role ? end_change : assign_role)(&change->request, 0);
+  }
+  if (error != 0) end_change(&change->request, error);
+}
+
 void carry_out(const Asker& asker, const std::string& path) {
+  if (path == "/members" || path == "/learners") return list_members(*asker, path == "/learners");
+  char what[8] = {};
+  char address[64] = {};
+  unsigned index = 0;
+  if (std::sscanf(path.c_str(), "/members/%7[a-z]/%u/%63s", what, &index, address) == 3) {
+    if (node.raft.state != RAFT_LEADER) return answer_refused(*asker, RAFT_NOTLEADER, path);
+    return change_members(asker, what, index + 1, address);
+  }
   if (path == "/status") return answer_status(*asker);
   if (path == "/contents") return answer_contents(*asker);
   const std::optional<Command> command = command_in(path);
   if (!command) return answer(*asker, "404 Not Found", "");
   if (command->kind == Command::kRead) return read(asker, command->key, path);
   write(asker, *command, path);
-}
-
-// Everything that is asked stands in the first line of a request; bodies are not expected.
-void take_input(const Asker& asker, std::string_view text) {
-  asker->input += text;
-  const std::size_t end = asker->input.find("\r\n\r\n");
-  if (end == std::string::npos) return;
-  const std::string line = asker->input.substr(0, asker->input.find("\r\n"));
-  asker->input.erase(0, end + 4);
-  const std::size_t begin = line.find(' ') + 1;
-  carry_out(asker, line.substr(begin, line.find(' ', begin) - begin));
-}
-
-void accept(uv_stream_t* server, int status) {
-  if (status != 0) return;
-  auto connection = std::make_shared<Connection>();
-  uv_tcp_init(&node.loop, &connection->stream);
-  connection->stream.data = connection.get();
-  connection->self = connection;
-  auto* const stream = reinterpret_cast<uv_stream_t*>(&connection->stream);
-  if (uv_accept(server, stream) != 0) return close(*connection);
-  const auto give_room = [](uv_handle_t*, std::size_t, uv_buf_t* buffer) {
-    static char room[4096];  // one thread, and it is copied at once
-    *buffer = uv_buf_init(room, sizeof room);
-  };
-  uv_read_start(stream, give_room, [](uv_stream_t* from, ssize_t size, const uv_buf_t* buffer) {
-    const Asker asker = static_cast<Connection*>(from->data)->self;
-    if (size < 0) return close(*asker);
-    take_input(asker, {buffer->base, static_cast<std::size_t>(size)});
-  });
-}
-
-void serve_clients(const std::string& host, uv_tcp_t& server) {
-  sockaddr_in address{};
-  uv_tcp_init(&node.loop, &server);
-  int error = uv_ip4_addr(host.c_str(), kClientPort, &address);
-  if (error == 0) error = uv_tcp_bind(&server, reinterpret_cast<sockaddr*>(&address), 0);
-  if (error == 0) error = uv_listen(reinterpret_cast<uv_stream_t*>(&server), kBacklog, accept);
-  if (error == 0) return;
-  std::fprintf(stderr, "port %d: %s\n", kClientPort, uv_strerror(error));
-  std::exit(1);
 }
 
 // The first start writes who the members are, all others find that.
@@ -360,6 +370,6 @@ int main(int argc, char** argv) {
   uv_prepare_init(&node.loop, &watch);
   uv_prepare_start(&watch, abort_if_stopped);
   uv_tcp_t clients;
-  serve_clients(address.substr(0, address.find(':')), clients);
+  serve_clients(node.loop, address.substr(0, address.find(':')), clients);
   return uv_run(&node.loop, UV_RUN_DEFAULT);
 }

@@ -22,7 +22,7 @@ if ! [ -x "$cache/decoder" ] || ! grep -qsxF "$stamp" "$cache/decoder.stamp"; th
   g++ -std=c++20 -O2 -o "$cache/decoder" decoder.cpp
   echo "$stamp" >"$cache/decoder.stamp"
 fi
-stamp=$(cat server.sh server.cpp "$root"/usr/lib/*/libraft.* | cksum)
+stamp=$(cat server.sh server.cpp http.hpp "$root"/usr/lib/*/libraft.* | cksum)
 if [ -x "$server" ] && grep -qsxF "$stamp" "$server.stamp"; then exit; fi
 set -- -lraft
 if [ -n "$root" ]; then

@@ -2,16 +2,18 @@
 
 usage: admin.py contents            answers Faultline's questions about what its own server holds
        admin.py step-down ADDRESS   makes the leader of each stream hand over
+       admin.py lag COUNT ADDRESS   publishes so many large messages, which no client reads
 """
 import json
 import os
 import socket
 import sys
 
-from client import PATIENCE, Connection, Message  # type: ignore[import]
+from client import PATIENCE, Connection, Message, own_streams  # type: ignore[import]
 
 # Replicas of the other streams drop old messages, and may differ while they catch up.
 GROWING_STREAMS = ("sets", "logs")
+LARGE_MESSAGE_BYTES = 500_000
 
 
 def contents(address: str) -> Message:
@@ -48,8 +50,23 @@ def step_down(address: str) -> None:
         sys.exit(f"no leader has stepped down: {answers}")
 
 
+def lag(count: int, address: str) -> None:
+    """A stream compacts its Raft log once that has 8 MB."""
+    os.environ["FAULTLINE_PROCESS"] = "admin"
+    connection = Connection(address, LARGE_MESSAGE_BYTES)
+    streams = own_streams(connection)
+    if not streams:
+        sys.exit("there is no stream whose log could grow")
+    for name in streams:
+        for _ in range(count):
+            if "error" in (answer := connection.ask(f"{name}.lag", connection.padding)):
+                sys.exit(answer["error"]["description"])
+
+
 if __name__ == "__main__":
     if sys.argv[1] == "contents":
         answer_questions()
+    elif sys.argv[1] == "lag":
+        lag(int(sys.argv[2]), sys.argv[3])
     else:
         step_down(sys.argv[2])

@@ -99,6 +99,20 @@ class Calls:
     def delete_stream(self, stream: str) -> Message:
         return self._request(f"STREAM.DELETE.{stream}")
 
+    def back_up(self, stream: str) -> Message:
+        """Downloads an archive of the stream and its consumers, after a check of all messages."""
+        self._stream(stream)  # This also opens the connection.
+        self.connection.number += 1
+        inbox = f"{self.connection.inbox}.backup.{self.connection.number}"
+        self.connection.socket.sendall(f"SUB {inbox} {inbox}\r\n".encode())
+        options = {"deliver_subject": inbox, "jsck": True}
+        answer = self._request(f"STREAM.SNAPSHOT.{stream}", options)
+        while True:
+            words, part = self.connection.receive()
+            # The archive ends with a message without a body.
+            if words[2].decode() == inbox and (words[0] == b"HMSG" or not part):
+                return answer
+
     def purge(self, stream: str, **options: Any) -> Message:
         return self._request(f"STREAM.PURGE.{stream}", options)
 
@@ -219,6 +233,20 @@ class Calls:
         return {stream: {name: self._consumer(stream, name)
                          for name in self._request(f"CONSUMER.NAMES.{stream}")["consumers"] or []}
                 for stream in self._names()}
+
+    def _list(self, subject: str, field: str) -> Message:
+        answer = self._request(subject)
+        if answer.get("missing"):
+            raise Refused("no-leader")
+        return by_name([from_leader({"name": info["config"].get("name"), **info})
+                        for info in answer[field] or []])
+
+    def lists(self) -> Message:
+        """Returns the configurations that the leader of the metadata gathers from all others."""
+        return {name: {"config": stream["config"],
+                       "consumers": {consumer: {"config": info["config"]} for consumer, info in
+                                     self._list(f"CONSUMER.LIST.{name}", "consumers").items()}}
+                for name, stream in self._list("STREAM.LIST", "streams").items()}
 
     def _get(self, stream: str, **which: Any) -> Optional[Message]:
         try:

@@ -90,6 +90,15 @@ class Connection:
             return dict(json.loads(bytes_ or b"{}"))  # An ack is confirmed without a body.
 
 
+def own_streams(connection: Connection) -> list[str]:
+    """Returns the streams of this client that exist. The workload `api` has others."""
+    answer = connection.ask("$JS.API.STREAM.NAMES")
+    if "error" in answer:
+        raise Refused(answer["error"]["description"])
+    return [name for name in answer.get("streams") or []
+            if name in ("sets", "registers", "logs", "committed")]
+
+
 class Stream:
     """Messages that the cluster keeps: all of them, or the last of each subject."""
 

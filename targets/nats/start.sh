@@ -1,9 +1,11 @@
 #!/bin/sh
 # Runs a NATS server with JetStream, whose data are in the current directory.
-# usage: start.sh NODE ADDRESS PEERS periodic|always
+# usage: start.sh NODE ADDRESS PEERS periodic|always none|aes|chacha
 set -eu
 sync=
 [ "$4" = periodic ] || sync="sync_interval: $4"
+cipher=
+[ "${5:-none}" = none ] || cipher="cipher: $5, key: faultline"
 cat >nats.conf <<END
 server_name: $1
 listen: $2:4222
@@ -13,6 +15,7 @@ jetstream {
   max_memory_store: 100MB
   max_file_store: 1GB
   $sync
+  $cipher
 }
 cluster {
   name: faultline

@@ -6,7 +6,9 @@ import (
 	"net/http"
 	"os"
 	"os/signal"
+	"strconv"
 	"syscall"
+	"time"
 
 	"github.com/hashicorp/raft"
 )
@@ -28,6 +30,18 @@ func (b batched) StoreConfiguration(index uint64, members raft.Configuration) {
 	log.Printf("entry %d has %d members", index, len(members.Servers))
 }
 
+// gapless is a log that cannot have gaps, as with raft-wal, so a snapshot replaces all of it.
+type gapless struct{ raft.LogStore }
+
+func (gapless) IsMonotonic() bool { return true }
+
+// addressBook finds the address of a member by its name.
+type addressBook struct{}
+
+func (addressBook) ServerAddr(id raft.ServerID) (raft.ServerAddress, error) {
+	return raft.ServerAddress(id), nil
+}
+
 // withExtras turns on what Consul and Nomad use: a cache of the log, batches, and news of the lead.
 func withExtras(config *raft.Config, entries raft.LogStore, objects *Objects) (raft.LogStore, raft.FSM, error) {
 	config.BatchApplyCh = true
@@ -38,7 +52,7 @@ func withExtras(config *raft.Config, entries raft.LogStore, objects *Objects) (r
 			log.Printf("this node leads: %t", isLeader)
 		}
 	}()
-	cache, err := raft.NewLogCache(16, entries)
+	cache, err := raft.NewLogCache(16, gapless{entries})
 	return cache, batched{objects}, err
 }
 
@@ -51,11 +65,24 @@ func (n *Node) observe() {
 	}
 }
 
-// operate serves POST /operator/snapshot, /operator/reload and /operator/step-down.
+// pad appends entries that change nothing.
+func (n *Node) pad(count int) error {
+	for i := 1; i < count; i++ {
+		n.raft.Barrier(patience)
+	}
+	return n.raft.Barrier(patience).Error()
+}
+
+// operate serves POST /operator/snapshot, /operator/reload, /operator/step-down and
+// /operator/pad?entries=N.
 func (n *Node) operate(writer http.ResponseWriter, request *http.Request) {
 	var err error
 	switch request.URL.Path {
 	case "/operator/snapshot":
+		// The library refuses a snapshot until some entry follows the latest change of the members.
+		if n.raft.State() == raft.Leader {
+			n.pad(1)
+		}
 		if err = n.raft.Snapshot().Error(); err == raft.ErrNothingNewToSnapshot {
 			err = nil
 		}
@@ -64,6 +91,17 @@ func (n *Node) operate(writer http.ResponseWriter, request *http.Request) {
 	case "/operator/step-down":
 		if n.raft.State() == raft.Leader {
 			err = n.raft.LeadershipTransfer().Error()
+		}
+	case "/operator/pad":
+		if n.raft.State() != raft.Leader {
+			err = raft.ErrNotLeader
+			break
+		}
+		count, _ := strconv.Atoi(request.URL.Query().Get("entries"))
+		// A node that was just cut off would get the entries later, over its open connection.
+		time.Sleep(2 * patience)
+		if err = n.pad(count); err == nil {
+			err = n.raft.Snapshot().Error()
 		}
 	default:
 		http.NotFound(writer, request)

@@ -80,17 +80,21 @@ func start(config *raft.Config, members, reads, kind string, hasExtras bool) (*N
 	if err != nil {
 		return nil, err
 	}
-	transport, err := raft.NewTCPTransport(address, nil, 3, patience, os.Stderr)
+	network := &raft.NetworkTransportConfig{MaxPool: 3, Timeout: patience}
+	if hasExtras {
+		network.ServerAddressProvider = addressBook{}
+	}
+	transport, err := raft.NewTCPTransportWithConfig(address, nil, network)
 	if err != nil {
 		return nil, err
 	}
+	var all raft.Configuration
+	for _, member := range strings.Split(members, ",") {
+		all.Servers = append(all.Servers, raft.Server{
+			ID: raft.ServerID(member), Address: raft.ServerAddress(member)})
+	}
 	known, err := raft.HasExistingState(entries, entries, snapshots)
-	if err == nil && !known {
-		var all raft.Configuration
-		for _, member := range strings.Split(members, ",") {
-			all.Servers = append(all.Servers, raft.Server{
-				ID: raft.ServerID(member), Address: raft.ServerAddress(member)})
-		}
+	if err == nil && !known && !hasExtras {
 		err = raft.BootstrapCluster(config, entries, entries, snapshots, transport, all)
 	}
 	if err != nil {
@@ -104,8 +108,13 @@ func start(config *raft.Config, members, reads, kind string, hasExtras bool) (*N
 		}
 	}
 	n.raft, err = raft.NewRaft(config, machine, logs, entries, snapshots, transport)
-	if err == nil && hasExtras {
-		go n.observe()
+	if err != nil || !hasExtras {
+		return n, err
+	}
+	go n.observe()
+	// A node cannot bootstrap if it has a state, which a leader may just have given it.
+	if err = n.raft.BootstrapCluster(all).Error(); err == raft.ErrCantBootstrap {
+		err = nil
 	}
 	return n, err
 }
@@ -286,7 +295,7 @@ func main() {
 	snapshots := flag.String("snapshots", "500,100", "entries between two, and entries that stay in the log")
 	preVote := flag.String("pre-vote", "on", "on or off")
 	padding := flag.Uint("padding", 0, "bytes that are added to each entry")
-	extras := flag.String("extras", "off", "on or off: a cache of the log, batches and observers")
+	extras := flag.String("extras", "off", "on or off: the optional parts of the library that Consul uses")
 	flag.Parse()
 	config, err := configure(*address, *snapshots, *preVote == "on")
 	if err != nil {
