@@ -74,8 +74,8 @@ std::vector<std::string> words_of(const TestedChange& change, std::size_t max_fi
   std::vector<std::string> lines{
       change.lines.all == 0
           ? fmt::format("no line that changed since {} has code in a measured program", ref)
-          : fmt::format("{} of the {} with code that changed since {} ran", change.lines.reached,
-                        counted(change.lines.all, "line"), ref)};
+          : fmt::format("changed since {}: {} with code, of which {} ran", ref,
+                        counted(change.lines.all, "line"), change.lines.reached)};
   for (const auto& [name, unreached] : change.unreached)
     lines.push_back(fmt::format("never ran: {}:{}", printable(name), ranges_of(unreached)));
   for (const std::string& name : change.unmeasured)

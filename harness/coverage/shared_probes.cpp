@@ -40,7 +40,7 @@ const char* words_for(Obstacle obstacle) {
     case Obstacle::python: return "runs Python, whose lines cannot be measured";
     case Obstacle::jvm: return "runs on the JVM, whose lines cannot be measured";
     case Obstacle::interpreter: return "is an interpreter, whose programs cannot be measured";
-    default: return "has no line table; build it with -g, and neither strip nor split that";
+    default: return "has no line table (build it with -g, and do not strip it)";
   }
 }
 
@@ -205,8 +205,14 @@ SourceCoverage SharedProbes::collect() const {
   std::erase_if(coverage.files, [](const auto& file) { return file.second.lines.empty(); });
   const bool has_server =
       std::ranges::any_of(all, [](const auto& one) { return one.header_->is_server.load(); });
+  // The shells and tools that start an interpreter are not worth a note beside it.
+  const auto is_interpreter = [](const ProgramProbes& one) {
+    return one.obstacle() == Obstacle::python || one.obstacle() == Obstacle::jvm;
+  };
+  const bool has_interpreter = std::ranges::any_of(all, is_interpreter);
   for (const ProgramProbes& program : all) {
-    const bool matters = program.header_->is_server || (!has_server && coverage.files.empty());
+    const bool matters = program.header_->is_server || (!has_server && coverage.files.empty() &&
+                                                        has_interpreter == is_interpreter(program));
     if (matters && program.obstacle() != Obstacle::none)
       coverage.unmeasured.insert(program.header_->name() + " " + words_for(program.obstacle()));
   }

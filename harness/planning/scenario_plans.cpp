@@ -157,8 +157,8 @@ Result<void> fit_to_scenario(const TargetEntry& target, const Pool& pool, TestPl
 }
 
 std::string missing_promise(const scenario::Scenario& scenario, const TestPlan& plan) {
-  const Survival survival =
-      require<UsageError>(find_target(plan.target)).survival.with(plan.settings);
+  const TargetEntry target = require<UsageError>(find_target(plan.target));
+  const Survival survival = target.survival.with(plan.settings);
   const Pool pool = pool_for(plan);
   const auto has_share = [](const Pool& of, const std::string& name) {
     const auto found = std::ranges::find(of.nemeses, name, &Pool::Nemesis::name);
@@ -168,8 +168,9 @@ std::string missing_promise(const scenario::Scenario& scenario, const TestPlan& 
     // A slow disk needs no promise, although random runs draw it only for several nodes.
     if (name == kSlowDiskNemesis && traits_of(plan.environment).emulates_kernel)
       return pool.has_points;
-    // Random changes leave two voters, and so need three nodes. A step may leave a single voter.
-    if (name == "membership" && plan.nodes == 2) {
+    // Random changes leave two voters, and so need three nodes. A step may leave a single voter,
+    // but not every system can grow again from one.
+    if (name == "membership" && plan.nodes == 2 && target.min_nodes == 1) {
       TestPlan larger = plan;
       larger.nodes = 3;
       return has_share(pool_for(larger), name);

@@ -109,9 +109,12 @@ class Calls:
         answer = self._request(f"STREAM.SNAPSHOT.{stream}", options)
         while True:
             words, part = self.connection.receive()
-            # The archive ends with a message without a body.
             if words[2].decode() == inbox and (words[0] == b"HMSG" or not part):
-                return answer
+                break
+        self.connection.socket.sendall(f"UNSUB {inbox}\r\n".encode())
+        if part and not part.startswith(b"NATS/1.0 204"):  # The last message has at most a status.
+            raise Refused("aborted")
+        return answer
 
     def purge(self, stream: str, **options: Any) -> Message:
         return self._request(f"STREAM.PURGE.{stream}", options)

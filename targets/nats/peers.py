@@ -1,32 +1,35 @@
 """Changes which servers hold the streams. These peers are the members of a stream's Raft group.
 
-usage: peers.py                             answers Faultline's questions about the members
-       peers.py add|remove|lead NODE ADDRESS
+usage: peers.py                           answers Faultline's questions about the members
+       peers.py add|remove NODE ADDRESS
 
-NATS chooses new peers and leaders by itself, so a change is repeated until it has chosen NODE.
+NATS chooses a new peer by itself, so an addition replaces that peer until it has chosen NODE.
 """
 import json
 import os
 import sys
 import time
+from contextlib import suppress
+from typing import Callable, Optional
 
 from client import Connection, Message, Refused, own_streams  # type: ignore[import]
 
 ADDRESSES = os.environ.get("FAULTLINE_ADDRESSES", "").split(",")
-MAX_TRIES = 8
-SETTLING_SECONDS = 0.2
+MAX_REPLICAS = 5
+MAX_LOOKS = 15
+SECONDS_BETWEEN_LOOKS = 0.2
 
 
 class Peers:
     def __init__(self, connection: Connection, stream: str) -> None:
         self.connection, self.stream = connection, stream
 
-    def _ask(self, what: str, body: Message) -> Message:
+    def _ask(self, what: str, body: Optional[Message] = None) -> Message:
         encoded = json.dumps(body).encode() if body else b""
         return self.connection.ask(f"$JS.API.STREAM.{what}.{self.stream}", encoded)
 
     def _info(self) -> Message:
-        info = self._ask("INFO", {})
+        info = self._ask("INFO")
         if not info.get("cluster", {}).get("leader"):
             raise Refused(f"{self.stream} has no leader")
         return info
@@ -36,61 +39,61 @@ class Peers:
         cluster = self._info()["cluster"]
         return [cluster["leader"], *(peer["name"] for peer in cluster.get("replicas") or [])]
 
-    def _settled_names(self) -> list[str]:
-        for _ in range(MAX_TRIES):
-            time.sleep(SETTLING_SECONDS)
-            try:
-                return self.names()
-            except Refused:
-                continue
-        raise Refused(f"{self.stream} has no leader")
+    def _await(self, what: str, has_come: Callable[[list[str]], bool]) -> list[str]:
+        """NATS answers a change as soon as it has proposed it. Returns the names."""
+        for _ in range(MAX_LOOKS):
+            with suppress(Refused):
+                if has_come(names := self.names()):
+                    return names
+            time.sleep(SECONDS_BETWEEN_LOOKS)
+        raise Refused(f"{self.stream} has not {what}")
 
-    def _scale(self, replicas: int) -> None:
-        answer = self._ask("UPDATE", self._info()["config"] | {"num_replicas": replicas})
+    def _scale(self, replicas: int) -> list[str]:
+        info = self._info()
+        # NATS would drop those peers first, whichever were meant.
+        if any(peer.get("offline") for peer in info["cluster"].get("replicas") or []):
+            raise Refused("a peer is offline")
+        answer = self._ask("UPDATE", info["config"] | {"num_replicas": replicas})
         if "error" in answer:
             raise Refused(answer["error"]["description"])
+        return self._await(f"got {replicas} replicas", lambda names: len(names) == replicas)
 
-    def _step_down_until(self, is_wanted: set[str]) -> None:
-        for _ in range(MAX_TRIES):
-            if self._settled_names()[0] in is_wanted:
-                return
-            self._ask("LEADER.STEPDOWN", {})
-        raise Refused(f"{self.stream} keeps choosing another leader")
-
-    def lead(self, node: str) -> None:
-        replicas = self._info()["cluster"].get("replicas") or []
-        if any(peer["name"] == node and not peer["current"] for peer in replicas):
-            raise Refused(f"{node} has not caught up")
-        self._step_down_until({node})
+    def _evict(self, node: str) -> list[str]:
+        """A spare server takes the place. Without one, NATS answers with an error, but obeys."""
+        self._ask("PEER.REMOVE", {"peer": node})
+        return self._await(f"lost {node}", lambda names: node not in names)
 
     def remove(self, node: str) -> None:
-        """NATS replaces the peer if a server is spare. Scaling down drops that latest peer."""
-        self._step_down_until(set(self.names()) - {node})
-        others = set(self.names()) - {node}
-        if len(others) < 2:
+        names = self.names()
+        if node not in names:
+            return
+        if len(names) < 3:
             raise Refused("a stream with one replica has no Raft group")
-        # If no server is spare, the answer is an error, although the peer is removed.
-        self._ask("PEER.REMOVE", {"peer": node})
-        self._scale(len(others))
+        if names[0] == node:
+            self._ask("LEADER.STEPDOWN")
+            self._await("got another leader", lambda names: names[0] != node)
+        if self._evict(node)[0] not in names:
+            raise Refused("the spare server leads")
+        self._scale(len(names) - 1)  # This keeps the leader and the oldest peers.
 
     def add(self, node: str) -> None:
-        before = set(self.names())
+        before = self.names()
         if node in before:
             return
         if self._info()["config"]["num_replicas"] > len(before):  # A removal was left half done.
             self._scale(len(before))
-        self._scale(len(before) + 1)
-        for _ in range(MAX_TRIES):
-            chosen = set(self._settled_names()) - before
-            if node in chosen:
+        names = self._scale(len(before) + 1)
+        for _ in ADDRESSES:
+            if node in names:
                 return
-            for other in chosen:
-                self._ask("PEER.REMOVE", {"peer": other})
+            names = self._evict(min(set(names) - set(before), default=node))
         raise Refused(f"{self.stream} keeps choosing another peer")
 
 
 def groups(connection: Connection) -> list[Peers]:
-    return [Peers(connection, name) for name in own_streams(connection)]
+    """A larger cluster has spare servers by design, so it counts as having fixed members."""
+    streams = own_streams(connection) if len(ADDRESSES) <= MAX_REPLICAS else []
+    return [Peers(connection, name) for name in streams]
 
 
 def members(connection: Connection) -> list[str]:

@@ -182,6 +182,12 @@ class CodeCoverage(ScratchTarget):
         self.assertIn("runs Python", ended.stderr)
         self.assertEqual((self.here / "out.info").read_text(), "")
 
+    def test_the_shell_that_starts_an_interpreter_is_not_named(self):
+        self.write("shim.sh", "#!/bin/sh\nbasename x\npython3 -c pass\n")
+        ended = self.run_program("run --coverage out.info -- sh shim.sh")
+        self.assertIn("runs Python", ended.stderr)
+        self.assertNotIn("line table", ended.stderr)
+
     def test_a_blocked_sigill_keeps_its_handler(self):
         self.build(SIGNALS)
         self.run_program("run --coverage out.info -- ./app")
@@ -243,7 +249,7 @@ class CodeCoverage(ScratchTarget):
         self.describe_node()
         ended = self.run_program(
             "test restart.yaml --target ./kv --changed-since HEAD --summary summary.md")
-        self.assertIn("1 of the 2 lines with code that changed since HEAD ran", ended.stdout)
+        self.assertIn("changed since HEAD: 2 lines with code, of which 1 ran", ended.stdout)
         self.assertIn("never ran: app.c:7\n", ended.stdout)
         self.assertIn("never ran", Path(self.here, "summary.md").read_text())
 

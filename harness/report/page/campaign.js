@@ -68,7 +68,7 @@ function showAnswers(campaign) {
     answer('Which bugs are there?', bugs, bugsAnswer(campaign)),
     answer('What do the failing runs share?', bugs, sharedAnswer(campaign)),
     answer('What was tested?', '#tested', testedAnswer(campaign)),
-    answer('What would test the most more?', null, ['The next step', campaign.next])));
+    answer('What should you do next?', null, ['The next step', campaign.next])));
 }
 
 function showValues({values}) {

@@ -93,7 +93,7 @@ function showCurve({curve}, {ran, all}) {
   const early = curve.findLast(([time]) => 2 * time <= seconds)?.[1] ?? 0;
   byId('code-curve').append(
     lineChart(curve, seconds, all, 'lines reached, by seconds of CPU'),
-    element('p', {class: 'note'}, `The curve goes from 0 to ${longTime(seconds)} of CPU, and its frame is all lines. ` +
+    element('p', {class: 'note'}, `The curve goes from 0 to ${longTime(seconds)} of CPU, and its top stands for all lines. ` +
       `The second half of that time added ${plural(ran - early, 'line')}.`));
 }
 

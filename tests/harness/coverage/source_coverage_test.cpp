@@ -134,7 +134,7 @@ TEST(SourceFiles, OfAGoModuleAreFoundInItsCheckoutButThoseOfLibrariesAreNot) {
   EXPECT_EQ(sources.size(), 2U);
   const ChangedLines changed{{"server/main.go", {1, 2, 3}}, {"util.go", {1}}, {"README.md", {1}}};
   EXPECT_THAT(words_of(tested_change("main", changed, coverage, sources, checkout.path()), 9),
-              ElementsAre("1 of the 2 lines with code that changed since main ran",
+              ElementsAre("changed since main: 2 lines with code, of which 1 ran",
                           "never ran: server/main.go:2", "in no measured program: util.go"));
 }
 

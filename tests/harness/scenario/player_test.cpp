@@ -65,9 +65,13 @@ TEST(Catalogue, IsValidOnCorrectSystemsAndReplaysFromItsSchedule) {
   }
 }
 
-TEST(Catalogue, ChangesTheMembersOfTwoNodes) {
-  const TestPlan plan = plan_with("steps: [writes: 1, remove-member: follower]", {.nodes = 2});
-  EXPECT_EQ(missing_promise(require(steps_of(plan)), plan), "");
+TEST(Catalogue, LeavesOneVoterOnlyIfTheTargetWorksWithOneNode) {
+  TestPlan plan = plan_with("steps: [writes: 1, remove-member: follower]", {.nodes = 2});
+  const Scenario steps = require(steps_of(plan));
+  EXPECT_NE(missing_promise(steps, plan), "");
+  plan.target = "etcd";
+  plan.environment = "virtual";
+  EXPECT_EQ(missing_promise(steps, plan), "");
 }
 
 TEST(Catalogue, WorksWithEveryWorkload) {

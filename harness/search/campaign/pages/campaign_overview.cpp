@@ -59,13 +59,14 @@ std::string kinds_of_runs(const std::vector<RunRecord>& records, const CampaignS
 
 void add_gaps_of_sweep(const sweep::Coverage& swept, CampaignOverview::Facts& untested) {
   if (const auto [why, count] = commonest_skip(swept); count > 0) {
+    const std::string some =
+        count == swept.skipped.size() ? "" : fmt::format(" for {} of them", count);
     untested.emplace_back(
-        "skipped",
-        printable(fmt::format(
-            "{}; {}: {}", counted(swept.skipped.size(), "scenario"),
-            count == swept.skipped.size() ? "the reason" : fmt::format("the reason for {}", count),
-            why)));
+        "skipped", printable(fmt::format("{}; the reason{}: {}",
+                                         counted(swept.skipped.size(), "scenario"), some, why)));
   }
+  if (const std::size_t left = swept.scenarios.all - swept.scenarios.done; left > 0)
+    untested.emplace_back("left", counted(left, "scenario") + " that had no turn yet");
   if (swept.knows_cases && swept.cases.done < swept.cases.all) {
     untested.emplace_back("left", fmt::format("{} more with a fault at one system call or message",
                                               counted(swept.cases.all - swept.cases.done, "run")));

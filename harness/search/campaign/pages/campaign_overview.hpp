@@ -18,7 +18,7 @@ struct CampaignOverview {
   std::string system;  // It is empty in the simulator.
   Facts tested;
   Facts untested;
-  std::string next;  // This is the one step that would test the most more.
+  std::string next;  // This is the one step that would add most to that.
 };
 
 CampaignOverview overview_of(const Campaign& campaign, const std::vector<RunRecord>& records,
