@@ -7,6 +7,7 @@
 #include <cstdio>
 #include <cstdlib>
 #include <cstring>
+#include <deque>
 #include <functional>
 #include <map>
 #include <memory>
@@ -257,19 +258,21 @@ void assign_role(struct raft_change* request, int status) {
   if (status != 0) end_change(request, status);
 }
 
+struct Transfer {
+  struct raft_transfer request;
+  Asker asker;
+};
+
 void hand_over(const Asker& asker, raft_id id) {
-  struct Transfer {
-    struct raft_transfer request;
-    Asker asker;
-  };
-  auto op = std::make_unique<Transfer>(Transfer{{}, asker});
-  op->request.data = op.get();
-  const int error = raft_transfer(&node.raft, &op->request, id, [](struct raft_transfer* done) {
-    const std::unique_ptr<Transfer> transfer(static_cast<Transfer*>(done->data));
-    answer(*transfer->asker, node.raft.state == RAFT_LEADER ? "504 Unknown" : "200 OK", "");
+  // The library may still use the message in a request after the callback, so none is ever freed.
+  static std::deque<Transfer> transfers;
+  Transfer& op = transfers.emplace_back(Transfer{{}, asker});
+  op.request.data = &op;
+  const int error = raft_transfer(&node.raft, &op.request, id, [](struct raft_transfer* done) {
+    answer(*static_cast<Transfer*>(done->data)->asker,
+           node.raft.state == RAFT_LEADER ? "504 Unknown" : "200 OK", "");
   });
-  if (error != 0) return answer(*asker, "504 Unknown", raft_strerror(error));
-  static_cast<void>(op.release());
+  if (error != 0) answer(*asker, "504 Unknown", raft_strerror(error));
 }
 
 // `what` is add, demote, remove or lead. The library calls a learner a standby.
@@ -292,6 +295,7 @@ void change_members(const Asker& asker, std::string_view what, raft_id id, const
 }
 
 void carry_out(const Asker& asker, const std::string& path) {
+  if (path == "/step-down") return hand_over(asker, 0);  // The library chooses the successor.
   if (path == "/members" || path == "/learners") return list_members(*asker, path == "/learners");
   char what[8] = {};
   char address[64] = {};

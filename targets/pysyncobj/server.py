@@ -3,7 +3,7 @@
 POST /register/0/write takes the op's value as JSON, and answers with its result. The status is 409
 if the object has refused it, 503 if it is in no log, and 504 if its outcome is not known.
 GET / says whether this node leads, and how far it is. The leader lists the members at GET /members,
-and changes them at POST /members/ADDRESS/add or /remove.
+and changes them at POST /members/ADDRESS/add or /remove. POST /compact/N compacts the log.
 """
 import argparse
 import json
@@ -13,6 +13,7 @@ import socketserver
 import threading
 import zlib
 from contextlib import suppress
+from functools import partial
 from queue import Empty, Queue
 from typing import Any, Callable
 
@@ -140,6 +141,17 @@ class Node:
         return 200 if self.raft.isReady() else 503, {
             "leader": leader, "term": self.raft.raftCurrentTerm, "digest": self.objects.digest}
 
+    def compact(self, padding: int) -> Answer:
+        """Appends so many reads to the log, and then takes a snapshot."""
+        if padding and not self.raft._isLeader():
+            return 503, "not the leader"
+        for _ in range(padding):
+            answer = await_outcome(partial(self.objects.apply, {"object": "set", "f": "read"}))
+            if answer[0] != 200:
+                return answer
+        self.raft.forceLogCompaction()
+        return ok()
+
     def answer(self, words: list[str], value: Any) -> Answer:
         """Every op goes through the log. So do reads, unless they are to be local."""
         if not words:
@@ -147,6 +159,8 @@ class Node:
         if words == ["members"]:
             members = [self.address, *sorted(node.id for node in self.raft.otherNodes)]
             return ok(members) if self.raft._isLeader() else (503, "not the leader")
+        if words[0] == "compact":
+            return self.compact(int(words[1]))
         kind, key, f = words
         if kind == "members":
             change = self.raft.addNodeToCluster if f == "add" else self.raft.removeNodeFromCluster

@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"os"
 	"os/signal"
+	"reflect"
 	"strconv"
 	"syscall"
 	"time"
@@ -44,7 +45,9 @@ func (addressBook) ServerAddr(id raft.ServerID) (raft.ServerAddress, error) {
 
 // withExtras turns on what Consul and Nomad use: a cache of the log, batches, and news of the lead.
 func withExtras(config *raft.Config, entries raft.LogStore, objects *Objects) (raft.LogStore, raft.FSM, error) {
-	config.BatchApplyCh = true
+	if field := reflect.ValueOf(config).Elem().FieldByName("BatchApplyCh"); field.IsValid() {
+		field.SetBool(true)
+	}
 	leads := make(chan bool, 1)
 	config.NotifyCh = leads
 	go func() {
@@ -63,6 +66,17 @@ func (n *Node) observe() {
 	for event := range events {
 		log.Printf("observed %T", event.Data)
 	}
+}
+
+// reload sets the present configuration again. Releases before v1.3.0 have nothing to reload.
+func (n *Node) reload() error {
+	library := reflect.ValueOf(n.raft)
+	present := library.MethodByName("ReloadableConfig")
+	if !present.IsValid() {
+		return nil
+	}
+	err, _ := library.MethodByName("ReloadConfig").Call(present.Call(nil))[0].Interface().(error)
+	return err
 }
 
 // pad appends entries that change nothing.
@@ -87,7 +101,7 @@ func (n *Node) operate(writer http.ResponseWriter, request *http.Request) {
 			err = nil
 		}
 	case "/operator/reload":
-		err = n.raft.ReloadConfig(n.raft.ReloadableConfig())
+		err = n.reload()
 	case "/operator/step-down":
 		if n.raft.State() == raft.Leader {
 			err = n.raft.LeadershipTransfer().Error()
