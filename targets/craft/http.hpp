@@ -22,7 +22,7 @@ struct Connection {
 };
 using Asker = std::shared_ptr<Connection>;
 
-void close(Connection& connection) {
+inline void close(Connection& connection) {
   auto* const handle = reinterpret_cast<uv_handle_t*>(&connection.stream);
   if (uv_is_closing(handle) != 0) return;
   uv_close(handle,
@@ -30,7 +30,7 @@ void close(Connection& connection) {
 }
 
 // An answer is a few bytes, and a client asks one thing at a time: they always fit.
-void answer(Connection& connection, const char* status, const std::string& body,
+inline void answer(Connection& connection, const char* status, const std::string& body,
             const std::string& header = "") {
   auto* const stream = reinterpret_cast<uv_stream_t*>(&connection.stream);
   if (uv_is_closing(reinterpret_cast<uv_handle_t*>(stream)) != 0) return;
@@ -43,7 +43,7 @@ void answer(Connection& connection, const char* status, const std::string& body,
 void carry_out(const Asker& asker, const std::string& path);  // The server defines it.
 
 // Everything that is asked stands in the first line of a request; bodies are not expected.
-void take_input(const Asker& asker, std::string_view text) {
+inline void take_input(const Asker& asker, std::string_view text) {
   asker->input += text;
   const std::size_t end = asker->input.find("\r\n\r\n");
   if (end == std::string::npos) return;
@@ -53,7 +53,7 @@ void take_input(const Asker& asker, std::string_view text) {
   carry_out(asker, line.substr(begin, line.find(' ', begin) - begin));
 }
 
-void accept(uv_stream_t* server, int status) {
+inline void accept(uv_stream_t* server, int status) {
   if (status != 0) return;
   auto connection = std::make_shared<Connection>();
   uv_tcp_init(server->loop, &connection->stream);
@@ -72,7 +72,7 @@ void accept(uv_stream_t* server, int status) {
   });
 }
 
-void serve_clients(uv_loop_t& loop, const std::string& host, uv_tcp_t& server) {
+inline void serve_clients(uv_loop_t& loop, const std::string& host, uv_tcp_t& server) {
   sockaddr_in address{};
   uv_tcp_init(&loop, &server);
   int error = uv_ip4_addr(host.c_str(), kClientPort, &address);

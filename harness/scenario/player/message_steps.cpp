@@ -38,8 +38,9 @@ std::string hint_at_kinds(const std::vector<std::string>& wanted, const MessageC
   constexpr std::size_t kMaxShown = 20;
   const std::size_t left_out = shown.size() - std::min(shown.size(), kMaxShown);
   if (left_out > 0) {  // The kinds of the protocol say more than names on the wire.
-    std::ranges::stable_partition(
-        shown, [](const std::string& kind) { return message_kind_named(kind).has_value(); });
+    std::stable_partition(shown.begin(), shown.end(), [](const std::string& kind) {
+      return message_kind_named(kind).has_value();
+    });
     shown.resize(kMaxShown);
     shown.push_back(fmt::format("and {} more", left_out));
   }
