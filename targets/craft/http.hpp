@@ -11,8 +11,8 @@
 
 namespace {
 
-constexpr int kClientPort = 8000;
-constexpr int kBacklog = 128;
+inline constexpr int kClientPort = 8000;
+inline constexpr int kBacklog = 128;
 
 // Of a client. Lives until libuv has closed it and nobody is to be answered any more.
 struct Connection {
