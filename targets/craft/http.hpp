@@ -31,7 +31,7 @@ inline void close(Connection& connection) {
 
 // An answer is a few bytes, and a client asks one thing at a time: they always fit.
 inline void answer(Connection& connection, const char* status, const std::string& body,
-            const std::string& header = "") {
+                   const std::string& header = "") {
   auto* const stream = reinterpret_cast<uv_stream_t*>(&connection.stream);
   if (uv_is_closing(reinterpret_cast<uv_handle_t*>(stream)) != 0) return;
   std::string text = std::string("HTTP/1.1 ") + status + "\r\n" + header +

@@ -25,7 +25,7 @@ extern "C" {
 #include <raft/uv.h>
 }
 
-#include "http.hpp"
+#include "targets/craft/http.hpp"
 
 namespace {
 

@@ -35,6 +35,8 @@ if [ -n "$root" ]; then
       -Wl,--dynamic-linker,"$loader",--disable-new-dtags,-rpath,"$libraries"
   done
 fi
-mkdir -p "$cache$root"
-g++ -std=c++20 -O1 -g1 -o "$server" server.cpp "$@" -luv
+# The server names its header from the project's root, but this folder may have been copied.
+mkdir -p "$cache$root" "$cache/targets/craft"
+cp http.hpp "$cache/targets/craft"
+g++ -std=c++20 -O1 -g1 -I"$cache" -o "$server" server.cpp "$@" -luv
 echo "$stamp" >"$server.stamp"
