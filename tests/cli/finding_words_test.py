@@ -219,5 +219,17 @@ class FindingWords(ScratchTarget):
                                  folder.name == "zookeeper")
 
 
+class CampaignScreen(ScratchTarget):
+    def test_a_failure_names_another_finding_of_its_runs(self) -> None:
+        self.need_virtual_time()
+        panic = r"echo up; printf 'panic: ledger is torn\n\ngoroutine 1 [running]:\n'; sleep 999"
+        same_id = """while read -r op; do echo '{"type": "ok", "value": 7}'; done"""
+        self.describe(start=["sh", "-c", panic], client=["sh", "-c", same_id])
+        said = self.run_program("campaign --target kv --env virtual --nemesis none --time-limit 1 "
+                                "--rate 10 --seeds 1 --jobs 1 --dir search", 1).stdout
+        self.assertRegex(said, r"(?m)^  failed .*; also ")
+        self.assertIn("ledger is torn", said)
+
+
 if __name__ == "__main__":
     main()

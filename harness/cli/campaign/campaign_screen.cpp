@@ -29,10 +29,11 @@ void print_distinct_failures(const CampaignSummary& summary, std::size_t lines_l
     const std::string& reason = cause.first.reason;
     const std::vector<std::string> bugs = cause.known_bug_lines();
     const std::string repeat = own_command(cause.first.repeat);
+    const std::string also = cause.also.empty() ? "" : "; also " + cause.also.front();
     print_under(cause.verdict == Verdict::invalid ? "failed" : "unknown",
-                {printable(fmt::format("{}: {}{}", counted(cause.runs, "run"),
+                {printable(fmt::format("{}: {}{}{}", counted(cause.runs, "run"),
                                        reason.substr(0, reason.find('\n')),
-                                       bugs.empty() ? "" : "; " + bugs.front())),
+                                       bugs.empty() ? "" : "; " + bugs.front(), also)),
                  shorter_replay(repeat, cause.first.kept).value_or(repeat)});
   }
   if (causes.size() > room)
