@@ -145,7 +145,8 @@ TEST(CampaignCommand, KilledItGoesOnWhereItWas) {
   ASSERT_EQ(::putenv(const_cast<char*>(mark.c_str())), 0);
   program.run_and_kill(command,
                        [&] { return fs::exists(file) && lines_of(slurp(file)).size() > 8; });
-  const std::string before = slurp(file);
+  std::string before = slurp(file);
+  before.erase(before.rfind('\n') + 1);  // The kill may have torn the last line.
   const std::size_t done = lines_of(before).size() - 1;
   ASSERT_LT(done, 40U);
   std::ofstream(file, std::ios::app) << "{\"run\":39,\"ce";  // as if it had been cut off here
