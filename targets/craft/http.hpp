@@ -1,4 +1,4 @@
-// The little of HTTP that server.cpp needs, on libuv's loop. No other file includes this one.
+// This is a minimal HTTP server on libuv's loop. Only server.cpp includes it.
 #pragma once
 
 #include <uv.h>
@@ -14,7 +14,7 @@ namespace {
 inline constexpr int kClientPort = 8000;
 inline constexpr int kBacklog = 128;
 
-// Of a client. Lives until libuv has closed it and nobody is to be answered any more.
+// A client's connection lives until libuv has closed it, and no request waits for an answer.
 struct Connection {
   uv_tcp_t stream{};
   std::string input;

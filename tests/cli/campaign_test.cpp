@@ -161,7 +161,6 @@ TEST(CampaignCommand, KilledItGoesOnWhereItWas) {
   EXPECT_EQ(summary_in(ended.out).at("valid"), 40);
   EXPECT_THAT(processes_marked(mark), testing::IsEmpty());
   ::unsetenv("FAULTLINE_CAMPAIGN_TEST");
-
   const Ended again = program.run(command);  // nothing is left
   EXPECT_EQ(lines_of(again.out).size(), 1U);
   EXPECT_EQ(summary_in(again.out), summary_in(ended.out));
