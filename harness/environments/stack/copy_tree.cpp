@@ -61,7 +61,14 @@ void copy_entry(const CopiedEntry& entry) {
     fs::create_directories(entry.to);
     fs::permissions(entry.to, mode | fs::perms::owner_all);
   } else if (fs::is_regular_file(entry.status)) {
-    fs::copy_file(entry.from, entry.to);
+    // copy_file() does not retry after EINTR, and may leave a part of the file behind.
+    std::error_code error;
+    fs::copy_file(entry.from, entry.to, error);
+    while (error == std::errc::interrupted) {
+      fs::remove(entry.to);
+      fs::copy_file(entry.from, entry.to, error);
+    }
+    if (error) throw fs::filesystem_error("copy", entry.from, error);
     fs::permissions(entry.to, mode);
   }
 }
