@@ -103,7 +103,8 @@ func (n *Node) operate(writer http.ResponseWriter, request *http.Request) {
 	case "/operator/reload":
 		err = n.reload()
 	case "/operator/step-down":
-		if n.raft.State() == raft.Leader {
+		// A single voter has nobody to hand over to.
+		if n.raft.State() == raft.Leader && n.raft.Stats()["num_peers"] != "0" {
 			err = n.raft.LeadershipTransfer().Error()
 		}
 	case "/operator/pad":
