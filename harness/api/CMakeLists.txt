@@ -19,6 +19,7 @@ faultline_library(faultline_api COLD SOURCES
   draw/latest_writes.cpp
   draw/lifetimes.cpp
   draw/memory.cpp
+  draw/pool_values.cpp
   draw/subject.cpp
   driver.cpp
   names.cpp

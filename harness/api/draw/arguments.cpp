@@ -1,10 +1,9 @@
 #include "harness/api/draw/arguments.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <set>
 
+#include "harness/api/draw/pool_values.hpp"
 #include "harness/api/names.hpp"
 #include "harness/core/tools/base64.hpp"
 
@@ -18,38 +17,6 @@ constexpr int kUnusedNumber = 9;  // The text with this number is not in the poo
 constexpr int kMaxParts = 1'000;  // of the arguments of one call
 constexpr int kMaxOptionalDepth = 8;
 constexpr int kMaxShapeDepth = 40;
-
-std::string pool_text(const Shape& shape, std::int64_t number) {
-  const std::string& format = shape.format;
-  if (format == "uuid") return fmt::format("00000000-0000-4000-8000-00000000000{}", number);
-  if (format == "date-time") return fmt::format("2100-01-0{}T00:00:00Z", number);
-  if (format == "date") return fmt::format("2100-01-0{}", number);
-  if (format == "seconds") return fmt::format("{}s", number * 3'600);
-  if (format == "duration") return fmt::format("PT{}H", number);
-  if (format.find("int") != std::string::npos) return std::to_string(number);
-  // A node may connect to an address that it is given, so these lead nowhere else.
-  if (format == "ipv4") return fmt::format("127.0.0.{}", number);
-  if (format == "ipv6") return "::1";
-  if (format == "uri" || format == "url") return fmt::format("http://127.0.0.1:9/{}", number);
-  if (format == "email") return fmt::format("user{}@example.invalid", number);
-  const std::int64_t length = std::max(shape.min.value_or(0), std::min(shape.max.value_or(3), 3L));
-  const std::string text(static_cast<std::size_t>(std::clamp(length, 0L, 10'000L)),
-                         static_cast<char>('a' + number - 1));
-  return format == "byte" ? base64_encode(text) : text;
-}
-
-// A node may connect to an address that it is given, so such an example is never sent.
-bool has_address(const Json& example) {
-  bool is_found = false;
-  for_each_leaf(example, [&](const Leaf& /*leaf*/, const Json& value) {
-    const std::string text = bare_text(value);
-    const bool is_ipv4 = std::ranges::count(text, '.') == 3 &&
-                         text.find_first_not_of("0123456789.:") == std::string::npos;
-    is_found |=
-        is_ipv4 || text.find("://") != std::string::npos || text.find('@') != std::string::npos;
-  });
-  return is_found;
-}
 
 bool can_hold(const Shape& shape, const Json& value) {
   if (shape.kind == ShapeKind::constant) return std::ranges::count(shape.values, value) > 0;
@@ -81,8 +48,14 @@ struct Slot {
 class ArgumentDrawer {
  public:
   ArgumentDrawer(const TestedApi& api, const Call& call, const Memory& memory, Rng& rng,
-                 std::uint32_t eighths, std::int64_t number)
-      : api_(api), call_(call), memory_(memory), rng_(rng), eighths_(eighths), number_(number) {}
+                 std::uint32_t eighths, std::int64_t number, Payloads payloads)
+      : api_(api),
+        call_(call),
+        memory_(memory),
+        rng_(rng),
+        eighths_(eighths),
+        number_(number),
+        payloads_(payloads) {}
 
   Json draw() {
     // Both passes have the same random numbers, so they visit the same slots.
@@ -122,11 +95,27 @@ class ArgumentDrawer {
       case ShapeKind::tuple: return collection(shape, slot);
       case ShapeKind::joined: return joined(shape, slot);
       case ShapeKind::answer: return reused(shape, slot, value(shape.parts[0], slot.deeper()));
-      default: return reused(shape, slot, from_pool(shape));
+      default: return reused(shape, slot, from_pool(shape, slot));
     }
   }
 
-  Json from_pool(const Shape& shape) {
+  // A name or a key may end up in a URL or a path, where a long one would only be refused.
+  bool is_payload(const Slot& slot) const {
+    static const std::set<std::string> kNames{"value",   "data", "payload",
+                                              "content", "text", "body"};
+    const std::vector<std::string> words = words_in(slot.name);
+    return !words.empty() && kNames.contains(words.back()) &&
+           std::ranges::count(call_.route.parameters, slot.name, &HttpRoute::Parameter::argument) ==
+               0;
+  }
+
+  std::string text_for(const Shape& shape, const Slot& slot, std::int64_t number) const {
+    if (payloads_ == Payloads::small || number != kPoolSize || !is_payload(slot))
+      return pool_text(shape, number);
+    return pool_text({.min = shape.max.value_or(kLargeText), .format = shape.format}, number);
+  }
+
+  Json from_pool(const Shape& shape, const Slot& slot) {
     Rng& rng = shapes_rng_;
     const bool is_bound = shape.kind == ShapeKind::constant || shape.format == "pattern";
     if (!shape.values.empty() && (is_bound || rng.chance(1, 3))) {
@@ -135,7 +124,7 @@ class ArgumentDrawer {
       if (!has_address(picked) && shape.format != "ipv6" && shape.format != "hostname")
         return picked;
     }
-    if (shape.kind != ShapeKind::integer) return pool_text(shape, rng.between(1, kPoolSize));
+    if (shape.kind != ShapeKind::integer) return text_for(shape, slot, rng.between(1, kPoolSize));
     constexpr std::int64_t kFar = std::int64_t{1} << 53;
     constexpr std::int64_t kNarrow = 1'000;
     const std::int64_t low = std::clamp(shape.min.value_or(-kFar), -kFar, kFar);
@@ -305,6 +294,7 @@ class ArgumentDrawer {
   Rng& rng_;
   const std::uint32_t eighths_;  // So many of eight optional fields are sent.
   const std::int64_t number_;
+  const Payloads payloads_;
   Rng shapes_rng_{0};
   int parts_ = 0;
   std::vector<std::pair<Slot, ShapeId>> members_;  // that were drawn outside of lists and maps
@@ -339,11 +329,11 @@ bool rename_to_unused(const TestedApi& api, const Call& call, const Shape& recor
 }  // namespace
 
 Json draw_arguments(const TestedApi& api, const Call& call, const Memory& memory, Rng& rng,
-                    Optionals optionals, std::int64_t number) {
+                    Optionals optionals, std::int64_t number, Payloads payloads) {
   // A call with dozens of options is mostly refused if it gets half of them.
   const std::uint32_t eighths =
       optionals == Optionals::none ? 0 : rng.pick(std::vector<std::uint32_t>{0, 1, 2, 4, 6});
-  return ArgumentDrawer(api, call, memory, rng, eighths, number).draw();
+  return ArgumentDrawer(api, call, memory, rng, eighths, number, payloads).draw();
 }
 
 std::optional<Json> unused_arguments(const TestedApi& api, const Call& call) {

@@ -10,10 +10,13 @@
 namespace faultline::api {
 
 enum class Optionals : std::uint8_t { none, some };
+// With `large`, a third of the texts in fields such as `value` or `data` have some kilobytes.
+enum class Payloads : std::uint8_t { small, large };
 
 // The result may have references (call_op.hpp). `number` is that of the call in its run.
 Json draw_arguments(const TestedApi& api, const Call& call, const Memory& memory, Rng& rng,
-                    Optionals optionals, std::int64_t number = 0);
+                    Optionals optionals, std::int64_t number = 0,
+                    Payloads payloads = Payloads::small);
 
 // Returns arguments that name something that no drawn call ever names. Returns nullopt if the call
 // requires no name.

@@ -4,7 +4,6 @@
 
 #include <algorithm>
 
-#include "harness/api/draw/arguments.hpp"
 #include "harness/api/draw/subject.hpp"
 #include "harness/api/names.hpp"
 #include "harness/core/api_driver.hpp"
@@ -23,6 +22,8 @@ std::uint32_t usual_weight(const Call& call) {
 
 CallMix::CallMix(std::shared_ptr<const TestedApi> api, std::optional<Rng> subset)
     : api_(std::move(api)) {
+  constexpr std::uint32_t kRunsPerLargeOne = 8;
+  if (subset && subset->split("payloads").chance(1, kRunsPerLargeOne)) payloads_ = Payloads::large;
   const auto eighths = static_cast<std::uint32_t>(subset ? subset->between(3, 7) : 8);
   for (const Call& call : api_->calls) {
     Odds& odds = odds_.emplace_back(Odds{usual_weight(call)});
@@ -97,9 +98,9 @@ Op CallMix::draw_write(Rng& rng) const {
 }
 
 Op CallMix::draw(const Call& call, Rng& rng) const {
-  const CallOp drawn{call.name,
-                     draw_arguments(*api_, call, memory_, rng, Optionals::some, invoked_),
-                     fmt::format("c{}", invoked_ + 1)};
+  const CallOp drawn{
+      call.name, draw_arguments(*api_, call, memory_, rng, Optionals::some, invoked_, payloads_),
+      fmt::format("c{}", invoked_ + 1)};
   return invocation(call.is_read ? f::kRead : kApiCall, drawn.value());
 }
 

@@ -6,6 +6,7 @@
 #include <optional>
 #include <vector>
 
+#include "harness/api/draw/arguments.hpp"
 #include "harness/api/draw/memory.hpp"
 #include "harness/api/tested_api.hpp"
 #include "harness/core/rng.hpp"
@@ -48,6 +49,7 @@ class CallMix {
   std::shared_ptr<const TestedApi> api_;
   std::vector<Odds> odds_;  // by call
   Memory memory_;
+  Payloads payloads_ = Payloads::small;
   std::optional<Op> latest_write_;  // its invocation
   std::int64_t invoked_ = 0;
   std::int64_t weight_of_writes_ = 0;

@@ -174,6 +174,30 @@ TEST(ApiDrawing, NeverSendsTheAddressOfAnExample) {
   EXPECT_THAT(sent, testing::ElementsAre("aaa", "bbb", "ccc", "plain"));
 }
 
+TEST(ApiDrawing, OnlyPayloadsOutsideOfTheUrlGetLargeWithinTheirLimits) {
+  TestedApi api;
+  const ShapeId text = api.add({Shape::Kind::text});
+  const ShapeId limited = api.add({.kind = Shape::Kind::text, .max = 500});
+  const ShapeId arguments = api.add({.kind = Shape::Kind::record,
+                                     .members = {{"key", text, true},
+                                                 {"newValue", text, true},
+                                                 {"data", text, true},
+                                                 {"content", limited, true}}});
+  const Call put{"put", arguments, false, {"PUT", "/", {{"data", "data"}}}};
+  const auto longest = [&](Payloads payloads) {
+    Rng rng(1);
+    std::map<std::string, std::size_t> sizes;
+    for (int i = 0; i < 50; ++i) {
+      const Json drawn = draw_arguments(api, put, {}, rng, Optionals::some, i, payloads);
+      for (const auto& [name, value] : drawn.items())
+        sizes[name] = std::max(sizes[name], value.get<std::string>().size());
+    }
+    return std::array{sizes["key"], sizes["newValue"], sizes["data"], sizes["content"]};
+  };
+  EXPECT_THAT(longest(Payloads::small), testing::Each(3));
+  EXPECT_THAT(longest(Payloads::large), testing::ElementsAre(3, 10'000, 3, 500));
+}
+
 TEST(ApiDrawing, ResolvesReferencesOnce) {
   const LabelledAnswers answers{{"a", {{"id", 7}, {"name", "${a/id}"}}}};
   EXPECT_EQ(resolved(Json::array({"${a/id}", "k${a/id}", "x${a/name}", "$KV"}), answers)->dump(),
