@@ -34,6 +34,10 @@ class Composed final : public Nemesis {
     return std::nullopt;
   }
 
+  const Nemesis& part_with(Symbol f) const override {
+    return by_function_.at(f.name())->part_with(f);
+  }
+
   std::string objection(const Op& op) const override {
     const auto found = by_function_.find(op.f.name());
     return found == by_function_.end() ? "" : found->second->objection(op);

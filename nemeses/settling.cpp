@@ -12,6 +12,7 @@ class Settling final : public Nemesis {
       : nemesis_(std::move(nemesis)), environment_(environment) {}
 
   std::vector<Symbol> functions() const override { return nemesis_->functions(); }
+  const Nemesis& part_with(Symbol f) const override { return nemesis_->part_with(f); }
   std::string objection(const Op& op) const override { return nemesis_->objection(op); }
   std::optional<Op> propose(Rng& rng) const override { return nemesis_->propose(rng); }
 

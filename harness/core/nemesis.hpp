@@ -20,6 +20,8 @@ class Nemesis {
   // The next thing to do: break something, or mend what is broken. No effect but on `rng`: it may
   // be asked again before the op is carried out. Nothing if it has nothing to do.
   virtual std::optional<Op> propose(Rng& rng) const = 0;
+  // Returns the nemesis that answers to one of these functions, if this one is made of others.
+  virtual const Nemesis& part_with([[maybe_unused]] Symbol f) const { return *this; }
   // Why it could never carry out `op`, as its value is none that it knows: an op may be written by
   // hand. Empty if there is nothing to say before it is tried.
   virtual std::string objection([[maybe_unused]] const Op& op) const { return {}; }

@@ -87,6 +87,7 @@ class ValidatingNemesis final : public Nemesis {
     return functions;
   }
 
+  const Nemesis& part_with(Symbol f) const override { return nemesis_->part_with(f); }
   std::string objection(const Op& op) const override { return nemesis_->objection(op); }
   std::optional<Op> propose(Rng& rng) const override {
     std::optional<Op> op = nemesis_->propose(rng);

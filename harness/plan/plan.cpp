@@ -95,17 +95,6 @@ std::string read(const nlohmann::ordered_json& json, std::vector<std::string>& l
   return {};
 }
 
-std::string read(const nlohmann::ordered_json& json, std::vector<Branch>& branches) {
-  std::vector<std::string> texts;
-  if (std::string expected = read(json, texts); !expected.empty()) return expected;
-  for (const std::string& text : texts) {
-    const auto branch = parse_branch(text);
-    if (!branch) return "has an invalid branch: " + branch.error().message;
-    branches.push_back(*branch);
-  }
-  return {};
-}
-
 template <class Turn>
 std::string read_turns(const nlohmann::ordered_json& json, std::vector<Turn>& turns,
                        Result<Turn> (*parse)(std::string_view)) {
@@ -117,6 +106,10 @@ std::string read_turns(const nlohmann::ordered_json& json, std::vector<Turn>& tu
     turns.push_back(*turn);
   }
   return {};
+}
+
+std::string read(const nlohmann::ordered_json& json, std::vector<Branch>& branches) {
+  return read_turns(json, branches, parse_branch);
 }
 
 std::string read(const nlohmann::ordered_json& json, std::vector<Reseed>& reseeds) {

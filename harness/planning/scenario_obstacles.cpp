@@ -178,7 +178,7 @@ class DryRun {
     if (step.verb == "fault" && std::ranges::count(target_.own_faults, name) == 0)
       return fmt::format("the target has no fault '{}' of its own; {}", name,
                          suggestion(name, target_.own_faults));
-    if (step.has("any")) return "";
+    if (!drawn_kind_of(step).empty()) return "";
     if (step.verb == "nemesis" && fault_kind_of(Symbol::of(name)) == nullptr)
       return fmt::format("no nemesis has the function '{}'", name);
     if (verb_of(step).function == kLag && roles.at("nodes").front().size() > 1)

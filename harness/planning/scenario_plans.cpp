@@ -27,7 +27,7 @@ std::vector<std::string> nemeses_of(const Step& step, const TargetEntry& target,
   if (step.verb == "nemesis") {
     const FaultKind* const kind = fault_kind_of(Symbol::of(plain_text(step.get("function"))));
     if (kind != nullptr) names.emplace_back(kind->name);
-    if (step.has("any")) names.push_back(plain_text(step.get("any")));
+    if (!drawn_kind_of(step).empty()) names.push_back(drawn_kind_of(step));
   }
   for (const Pool::Nemesis& one : pool.nemeses) {
     const bool is_of_operator =

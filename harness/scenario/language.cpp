@@ -106,7 +106,7 @@ std::vector<Verb> all_verbs() {
       {"lag", fault, "nodes!", kLagNemesis, kLag},
       {"strike", fault, "at aim nodes fault count delay expect", kPointNemesis, kStrike},
       {"trap", fault, "at! nodes fault count delay expect afterwards", kPointNemesis, kSetTrap},
-      {"nemesis", fault, "function value any expect"},
+      {"nemesis", fault, "function value kind any expect"},
       {"hand-over", action, kOfChange, kMembershipNemesis, kChangeMembers, "lead"},
       {"add-member", action, kOfChange, kMembershipNemesis, kChangeMembers, "add-voter"},
       {"demote", action, kOfChange, kMembershipNemesis, kChangeMembers, "add-learner"},
@@ -161,7 +161,16 @@ std::vector<std::string> words_of(std::string_view text) {
 }
 
 bool is_among(std::string_view word, std::string_view words) {
-  return std::ranges::count(words_of(words), word) > 0;
+  while (!words.empty()) {
+    const std::size_t end = std::min(words.find_first_of(" ,"), words.size());
+    if (end > 0 && words.substr(0, end) == word) return true;
+    words.remove_prefix(std::min(end + 1, words.size()));
+  }
+  return false;
+}
+
+std::string drawn_kind_of(const Step& step) {
+  return step.has("kind") || step.has("any") ? plain_text(step.get("kind", step.get("any"))) : "";
 }
 
 std::string with_words_replaced(const std::string& text,

@@ -56,6 +56,8 @@ inline constexpr std::string_view kRolesByFaults = "up earliest needed";
 // Splits at blanks and commas.
 std::vector<std::string> words_of(std::string_view text);
 bool is_among(std::string_view word, std::string_view words);
+// Returns the kind of fault that a step `nemesis` lets the seed draw, or an empty text.
+std::string drawn_kind_of(const Step& step);
 // Words are separated by blanks, "=" and ">" here, as in the values of faults.
 std::string with_words_replaced(const std::string& text,
                                 const std::function<std::string(const std::string&)>& replace);

@@ -28,8 +28,10 @@ void check_pairs(const Step& step) {
     refuse(step.position, "the trap's own steps replace the later ones; leave 'afterwards' out");
   if (step.has("aim") && (step.has("at") || step.has("count") || step.has("delay")))
     refuse(step.position, "with 'aim' the seed chooses 'at', 'count' and 'delay'");
-  if (step.has("any") && (step.has("function") || step.has("value")))
-    refuse(step.position, "with 'any' the seed chooses 'function' and 'value'");
+  if (step.has("kind") && step.has("any"))
+    refuse(step.position, "'any' is an older form of 'kind'; leave it out");
+  if (!drawn_kind_of(step).empty() && (step.has("function") || step.has("value")))
+    refuse(step.position, "for a kind of fault, the seed chooses 'function' and 'value'");
   const bool is_judged = step.get("expect", "any") != Value("any") || step.has("returns");
   if (is_judged && !waits_for_outcome(step))
     refuse(step.position, "with 'wait: off' the outcome is not known, so it cannot be expected");
@@ -146,7 +148,7 @@ void check_fields(Step& step) {
   }
   if (verb.kind == Verb::Kind::group && step.steps.empty()) need(step, "steps");
   if (step.verb == "strike" && !step.has("aim")) need(step, "at");
-  if (step.verb == "nemesis" && !step.has("any")) need(step, "function");
+  if (step.verb == "nemesis" && drawn_kind_of(step).empty()) need(step, "function");
   if (is_among(step.verb, "cut connect packet hold drop allow")) check_links(step);
   if (step.verb == "expect") check_expectation(step);
   if (step.verb == "await") check_wait(step);

@@ -185,13 +185,21 @@ struct FaultStep {
         invocation(Symbol::of(plain_text(step.get("function"))), with_nodes(step.get("value")))};
   }
 
-  // Lets the nemeses of the run draw, until the one of the step has its turn.
+  // A nemesis may decline by chance. Stored walks have `any`, and repeat only if all nemeses of the
+  // run draw, until the right one has its turn.
   std::vector<Op> drawn_op() const {
     constexpr int kTries = 64;
+    const auto is_wanted = [this](Symbol f) {
+      const FaultKind* const kind = fault_kind_of(f);
+      return kind != nullptr && kind->name == drawn_kind_of(step);
+    };
+    const std::vector<Symbol> functions = parts.nemesis->functions();
+    const auto wanted = std::ranges::find_if(functions, is_wanted);
+    if (wanted == functions.end()) return {};
+    const Nemesis& asked = step.has("any") ? *parts.nemesis : parts.nemesis->part_with(*wanted);
     for (int i = 0; i < kTries; ++i) {
-      const std::optional<Op> drawn = parts.nemesis->propose(rng);
-      const FaultKind* const kind = drawn ? fault_kind_of(drawn->f) : nullptr;
-      if (kind != nullptr && kind->name == plain_text(step.get("any"))) return {*drawn};
+      const std::optional<Op> drawn = asked.propose(rng);
+      if (drawn && is_wanted(drawn->f)) return {*drawn};
     }
     return {};
   }

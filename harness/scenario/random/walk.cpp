@@ -59,7 +59,8 @@ class Walker {
 
   Scenario walk() {
     std::vector<std::string> untried = setup_.nemeses;
-    std::erase_if(untried, [](const auto& name) { return is_among(name, "hold none"); });
+    std::erase(untried, "none");
+    if (meanings_of("hold").empty()) std::erase(untried, "hold");
     rng_.shuffle(untried);
     std::vector<std::string> nemeses;  // It has each one once for each of its rules.
     for (const std::string& name : untried) {
@@ -158,7 +159,7 @@ class Walker {
     const bool has_rules = std::islower(static_cast<unsigned char>(nemesis.front())) != 0 &&
                            !meanings_of(nemesis).empty();
     if (has_rules) return add("<" + nemesis + ">");
-    steps_ += "- " + to_string(Step{"nemesis", {{"any", nemesis}}}) + "\n";
+    steps_ += "- " + to_string(Step{"nemesis", {{"kind", nemesis}}}) + "\n";
   }
 
   Scenario scenario(std::string about) const {

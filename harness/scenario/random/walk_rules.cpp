@@ -34,16 +34,20 @@ constexpr WalkRule kWalkRules[] = {
     {"kill", "restart: <followers|all>;", "peers"},
     {"stop", "stop: <NODE>;"},
     {"pause", "pause: <NODE>;"},
+    // Threads are held all the time, but they race only while many operations succeed. Clients then
+    // read, since a restart may repair what a race has damaged.
+    {"hold", "heal; await: <0.2e>..<0.6e>; read: {via: all};", "clients crowd"},
+    {"hold", "await: <0.2e>..<0.6e>; read: {via: all, wait: off};", "clients crowd"},
     // A lease depends on how fast one node's clock goes, compared with those of the others.
     {"clock", "clock: {nodes: <NODE>, fault: <500|2000>}; clock: {nodes: <REST>};", "peers"},
-    {"clock", "nemesis: {any: clock};"},
+    {"clock", "nemesis: {kind: clock};"},
     {"REST", "all except latest, fault: <500|2000>"},
     {"membership", "hand-over: {nodes: follower, <WAIT>};", "hand-over"},
     {"membership", "heal; <MEETS> remove-member: {nodes: <NODE>, <WAIT>};", "removal"},
     {"membership", "heal; <MEETS> demote: {nodes: <NODE>, <WAIT>};", "demotion"},
     {"membership", "heal; remove-member: {nodes: followers, expect: any};",
      "one-voter leader clients"},
-    {"membership", "nemesis: {any: membership};"},
+    {"membership", "nemesis: {kind: membership};"},
     // A change of the members may meet a handover, or a leader that has just lost some links.
     {"MEETS", ""},
     {"MEETS", "hand-over: {nodes: follower, wait: off};", "hand-over"},

@@ -109,6 +109,8 @@ def processes():
               "function value"),
         Case(step("nemesis", any="pause"), lambda run: run.calls("pause") != [], "any",
              after=[step("heal"), write(1)]),
+        Case(step("nemesis", kind="pause"), lambda run: run.calls("pause") != [], "kind",
+             after=[step("heal"), write(1)]),
         Case(step("strike", aim="message", nodes="a", fault="pause-after"),
              lambda run: [op.value[0] for op in run.calls("strike", "info")] == ["pause-after"],
              "aim", before=[step("load")], after=[step("heal"), write(1)], works=VIRTUAL_TIME),

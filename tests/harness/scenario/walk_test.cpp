@@ -75,6 +75,26 @@ TEST(Walk, HasALongFaultExactlyOnce) {
   EXPECT_EQ(std::ranges::count(walk.steps, "nemesis", &Step::verb), 1);
 }
 
+TEST(Walk, GivesHeldThreadsRoundsOfTheirOwnOnlyWithACrowd) {
+  const auto text = [](int abilities) {
+    return to_yaml(draw_walk({{"hold"}, abilities, kSecond, 5}, Rng(1)));
+  };
+  EXPECT_THAT(text(WalkSetup::clients | WalkSetup::crowd), HasSubstr("200ms..600ms"));
+  EXPECT_THAT(text(WalkSetup::clients), Not(HasSubstr("200ms..600ms")));
+}
+
+TEST(Walk, GetsAFaultOfAKindFromItsNemesisAlone) {
+  const auto packet_fault = [](const std::string& others) {
+    const std::string steps = "steps: [writes: 1, nemesis: {kind: packet}, heal, " + others + "]";
+    return faults_of(play(steps)).at(0);
+  };
+  EXPECT_THAT(packet_fault("read"), testing::StartsWith("start-packet"));
+  EXPECT_EQ(packet_fault("pause: n1, resume, kill: n2, isolate: n3"), packet_fault("read"));
+  EXPECT_THAT(faults_of(play("steps: [writes: 1, nemesis: {any: pause}, kill: n2]")).at(0),
+              testing::StartsWith("pause"));
+  EXPECT_FALSE(read_scenario("steps: [nemesis: {kind: packet, any: packet}]"));
+}
+
 TEST(Walk, LeavesCorrectSystemsValidAndReplaysFromItsSchedule) {
   for (int seed = 1; seed <= 40; ++seed) {
     const TestPlan plan = walk_with(
