@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "harness/core/shown_stack.hpp"
 #include "harness/core/tools/utf8.hpp"
 
 namespace faultline {
@@ -55,9 +56,9 @@ std::optional<Hold> Hold::of(const Op& op) {
 }
 
 std::string Hold::sentence(std::string_view verb) const {
-  return printable(fmt::format("{} {} for {:g} ms {}", node == "any" ? "a thread" : node, verb,
-                               to_seconds(length) * 1000,
-                               stack.empty() ? fmt::format("at `{}`", place) : "in " + stack));
+  return printable(fmt::format(
+      "{} {} for {:g} ms {}", node == "any" ? "a thread" : node, verb, to_seconds(length) * 1000,
+      shown_stack(stack).empty() ? fmt::format("at `{}`", place) : "in " + stack));
 }
 
 }  // namespace faultline

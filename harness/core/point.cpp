@@ -7,6 +7,7 @@
 #include <array>
 
 #include "harness/core/hold.hpp"
+#include "harness/core/shown_stack.hpp"
 #include "harness/core/tools/stable_hash.hpp"
 #include "harness/core/tools/utf8.hpp"
 
@@ -269,7 +270,7 @@ std::optional<Strike> Strike::of(const Op& op) {
 }
 
 std::string Strike::sentence() const {
-  const std::string where = stack.empty() ? "" : " in " + printable(stack);
+  const std::string where = shown_stack(stack).empty() ? "" : " in " + printable(stack);
   if (const std::string_view place = place_of(point);
       fault.effect == Effect::delay && !place.empty())
     return Hold{.place = std::string(place), .length = delay, .node = node, .stack = stack}

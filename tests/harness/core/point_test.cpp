@@ -32,6 +32,14 @@ TEST(Point, AStrikeIsSaidInWords) {
   EXPECT_EQ(strike.sentence(), "n2 found its disk full (ENOSPC) when it renamed `snapshot.new`");
 }
 
+TEST(Point, AStrikeShowsNoFramesOfPythonsInterpreter) {
+  Strike strike{{Effect::enospc}, "rename log", "n2"};
+  strike.stack = "`save` (server.c:4)";
+  EXPECT_THAT(strike.sentence(), testing::HasSubstr("`save`"));
+  strike.stack = "`os_rename` (posixmodule.c.h:1602), called from `call` (methodobject.c:443)";
+  EXPECT_EQ(strike.sentence(), "n2 found its disk full (ENOSPC) when it renamed `log`");
+}
+
 TEST(Point, AStrikeThatCannotHappenIsRefused) {
   EXPECT_TRUE(Strike::parse(Value::List{"eio", "sync log"}));
   EXPECT_THAT(Strike::parse(Value::List{"eio", "send node"}).error().message,

@@ -11,6 +11,7 @@
 #include "harness/core/faults/op_nodes.hpp"
 #include "harness/core/node_numbering.hpp"
 #include "harness/core/point.hpp"
+#include "harness/core/shown_stack.hpp"
 #include "harness/core/tools/fault_text.hpp"
 #include "harness/core/tools/utf8.hpp"
 #include "harness/report/content/run_events.hpp"
@@ -47,7 +48,7 @@ FaultWords strike_words(Strike strike) {
   static const std::map<Effect, const char*> kLabels{
       {Effect::kill, "killed"},      {Effect::power, "power off"}, {Effect::pause, "paused"},
       {Effect::isolate, "isolated"}, {Effect::eio, "I/O error"},   {Effect::enospc, "disk full"}};
-  const std::string call = innermost_call(std::exchange(strike.stack, {}));
+  const std::string call = innermost_call(shown_stack(std::exchange(strike.stack, {})));
   FaultWords words{strike.sentence(), strike.fault.name(), {strike.node}, call};
   words.text.replace(0, printable(strike.node).size(), "{}");
   if (const auto known = kLabels.find(strike.fault.effect); known != kLabels.end())

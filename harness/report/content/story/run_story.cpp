@@ -15,6 +15,7 @@
 #include "harness/core/hold.hpp"
 #include "harness/core/node.hpp"
 #include "harness/core/node_marks.hpp"
+#include "harness/core/shown_stack.hpp"
 #include "harness/core/tested_command.hpp"
 #include "harness/core/tools/op_text.hpp"
 #include "harness/core/tools/utf8.hpp"
@@ -94,7 +95,8 @@ class StoryTeller {
     for (const Hold& hold : holds_to_show(during.empty() ? earlier : during, kMaxHolds)) {
       const std::string text = fmt::format("hold a thread of {} for {:g} ms", printable(hold.node),
                                            to_seconds(hold.length) * 1000);
-      const std::string place = innermost_call(hold.stack.empty() ? hold.place : hold.stack);
+      const std::string place =
+          innermost_call(shown_stack(hold.stack).empty() ? hold.place : hold.stack);
       all().push_back({{hold.until, Kind::fault, text, "held", {hold.node}, place}});
     }
   }
