@@ -31,6 +31,7 @@ faultline_library(faultline_searches COLD SOURCES
   campaign/pages/sweep_report.cpp
   campaign/pages/tried_values.cpp
   campaign/plans/campaign_cells.cpp
+  campaign/plans/scenario_order.cpp
   campaign/plans/setting_pairs.cpp
   campaign/plans/swept_scenarios.cpp
   campaign/run_record.cpp

@@ -284,14 +284,14 @@ class Programs(Sweep):
             runs, summary = self.search(f"{campaign} {options}")
             self.assertEqual((len(runs), "sweep" in summary), (1, False))
 
-    def test_scenarios_walks_and_cases_share_a_campaign_from_its_start(self):
+    def test_scenarios_walks_timed_runs_and_cases_share_a_campaign_from_its_start(self):
         self.make_server("setup")
         runs, summary = self.search("campaign --target ./kv --env virtual --seeds 1-3 --cpu 10m "
                                     "--jobs 1")
         cases = [run["sweep"]["case"] > 0 for run in runs if "sweep" in run]
         self.assertEqual(sorted(set(cases)), [False, True])
-        self.assertEqual([run["dimensions"]["walk"] for run in runs if "sweep" not in run],
-                         ["30"] * 3)
+        rounds = [run["dimensions"]["walk"] for run in runs if "sweep" not in run]
+        self.assertEqual((rounds[:2], len(rounds)), (["30", "0"], 3))
         self.assertIn(0, summary["sweep"]["faults"].values())
         self.assertEqual(sum(summary["sweep"]["faults"].values()), sum(cases))
 

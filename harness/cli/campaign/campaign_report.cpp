@@ -8,6 +8,8 @@
 #include <filesystem>
 #include <iterator>
 #include <nlohmann/json.hpp>
+#include <set>
+#include <utility>
 
 #include "harness/cli/plan_flags.hpp"
 #include "harness/core/errors.hpp"
@@ -160,10 +162,13 @@ void print_failure(const Campaign& campaign, const RunRecord& record) {
              record.verdict == Verdict::valid          ? "REQUIREMENT NOT MET: " + reason
              : record.passes() && !record.is_ignored() ? "known failure: " + reason
                                                        : verdict_line(record.verdict, reason));
+  std::set<std::pair<std::string, std::string>> shown;  // Several nodes may have one finding.
   for (const FailureSign& sign : signs_of(record.failures)) {
-    for (const std::string& name : sign.failure.known_bugs)
+    for (const std::string& name : sign.failure.known_bugs) {
+      if (!shown.emplace(sign.failure.kind, name).second) continue;
       fmt::print("  bug      the finding {} may be {}\n", printable(sign.failure.kind),
                  printable(name));
+    }
   }
   for (const std::string& line : record.last_strikes)
     fmt::print("  strike   {}\n", printable(line));

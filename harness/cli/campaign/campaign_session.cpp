@@ -79,11 +79,13 @@ CampaignSetup setup_of(const CampaignOptions& options, const Cells& cells, std::
   CampaignSetup setup;
   setup.directory = options.directory.value_or(fmt::format(
       "{}/campaigns/{}", options.results, format_time(std::chrono::system_clock::now())));
-  const bool may_walk = options.time || options.cpu || options.plan.is_typed("--walk");
+  // Without a limit of time, a seed always makes the same run, whatever the others have cost.
+  const bool may_mix =
+      options.plan.is_typed("--walk") ? options.guided : options.time || options.cpu;
   for (const Cells::Cell& cell : cells.cells) {
     setup.cells.emplace_back(std::bind_front(searching_plan, cell.options));
-    setup.walks_beside_guide |=
-        options.guided && may_walk && setup.cells.back()(seed, {}).is_walk();
+    setup.timed_cells.emplace_back(std::bind_front(timed_plan, cell.options));
+    setup.mixes_kinds |= may_mix && setup.cells.back()(seed, {}).is_walk();
   }
   if (!options.no_sweep) setup.swept = swept_cells(cells, seed, options.known_failures.has_value());
   setup.search.runs_per_start = options.search.block_size();
@@ -257,9 +259,7 @@ class CampaignSession {
   std::vector<GuidedRuns::Cell> guided_cells() const {
     std::vector<GuidedRuns::Cell> cells;
     for (std::size_t i = 0; i < plans_.size(); ++i) {
-      const Cells::Cell& cell = cells_.cells[i];
-      cells.push_back(
-          {cell.description.options, plans_[i], std::bind_front(timed_plan, cell.options)});
+      cells.push_back({cells_.cells[i].description.options, plans_[i], setup_.timed_cells[i]});
     }
     return cells;
   }

@@ -11,6 +11,7 @@
 
 #include "harness/core/errors.hpp"
 #include "harness/core/tools/own_command.hpp"
+#include "harness/failures/failure_signs.hpp"
 #include "harness/failures/run_failures.hpp"
 #include "harness/recordings/scenario_file.hpp"
 #include "harness/search/campaign/campaign_points.hpp"
@@ -99,12 +100,7 @@ CampaignRunner::CampaignRunner(Campaign campaign, CampaignSetup setup)
     : campaign_(std::move(campaign)),
       setup_(std::move(setup)),
       journal_(open_journal(setup_.directory)) {
-  budget_.add(scenarios_);
-  if (!setup_.plays_only_surveys) {
-    if (setup_.guide != nullptr) budget_.add(guided_);
-    if (setup_.guide == nullptr || setup_.walks_beside_guide) budget_.add(drawn_);
-    budget_.add(cases_);
-  }
+  add_sources();
   read_journal();
   remove_unfinished();
   if (campaign_.shard.count > 1 && !campaign_.is_only_sweep)
@@ -126,14 +122,29 @@ CampaignRunner::CampaignRunner(Campaign campaign, CampaignSetup setup)
   sweeps_.save();
 }
 
+// Scenarios get the largest share, since no two are alike, and the best cases are known only when
+// all have been played. Walks and timed runs find different bugs, so they split the random share.
+void CampaignRunner::add_sources() {
+  budget_.add(scenarios_, 2);
+  if (setup_.plays_only_surveys) return;
+  const bool is_guided = setup_.guide != nullptr;
+  if (is_guided) budget_.add(timed_);
+  if (!is_guided || setup_.mixes_kinds) budget_.add(drawn_, setup_.mixes_kinds ? 0.5 : 1);
+  budget_.add(cases_);
+  if (!is_guided && setup_.mixes_kinds) budget_.add(timed_, 0.5);
+}
+
 const RunSource& CampaignRunner::source_of(const RunRecord& record) const {
   if (record.swept) return record.swept->number > 0 ? cases_ : scenarios_;
-  return record.first_reached ? guided_ : drawn_;
+  const auto rounds = record.dimensions.find("walk");
+  const bool is_timed = rounds != record.dimensions.end() && rounds->second == "0";
+  return record.first_reached || (setup_.mixes_kinds && is_timed) ? timed_ : drawn_;
 }
 
 void CampaignRunner::count(const RunRecord& record) {
   cpu_seconds_ += record.cpu_seconds;
   failed_ = failed_ || record.is_new_failure();
+  for (const FailureSign& sign : signs_of(record.failures)) confirmed_signs_.insert(sign.key);
   sweeps_.note(record);
 }
 
@@ -205,6 +216,7 @@ std::optional<Trial> CampaignRunner::propose() {
   trial->keep = setup_.keep_all ? Trial::Keep::all : Trial::Keep::failures;
   trial->results = root_of(trial->id).string();
   trial->is_confirmed = true;
+  trial->confirmed_signs = confirmed_signs_;
   return trial;
 }
 

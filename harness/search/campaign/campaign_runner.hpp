@@ -17,6 +17,7 @@
 #include <filesystem>
 #include <functional>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -47,7 +48,10 @@ struct CampaignSetup {
   std::vector<TestPlan> plans = {};          // A shard remembers the programs that these run.
   const SharedFolder* shared = nullptr;      // If there is one, it must outlive the campaign.
   bool plays_only_surveys = false;
-  bool walks_beside_guide = false;  // Otherwise a guide chooses the runs of all seeds.
+  // These draw the timed runs of the cells. With `mixes_kinds`, those share the seeds with walks.
+  // Without it, only a guide uses them, for all seeds.
+  std::vector<SeedSearch::Draw> timed_cells = {};
+  bool mixes_kinds = false;
 };
 
 class CampaignRunner final : private RunSource {
@@ -79,6 +83,7 @@ class CampaignRunner final : private RunSource {
   bool see(FinishedTrial finished) override;
   bool awaits_others() const override { return !is_over() && budget_.awaits_others(); }
 
+  void add_sources();
   void read_journal();
   void remove_unfinished() const;
   void keep(const FinishedTrial& finished, RunRecord record);
@@ -97,8 +102,9 @@ class CampaignRunner final : private RunSource {
   CampaignSeeds seeds_{campaign_};
   std::optional<sweep::SweptPrograms> programs_;  // Only a shard has it, for its random runs.
   std::vector<RunRecord> records_;
-  bool failed_ = false;     // a run was invalid
-  double cpu_seconds_ = 0;  // of all records
+  std::set<std::string> confirmed_signs_;  // One bug may fail hundreds of runs.
+  bool failed_ = false;                    // a run was invalid
+  double cpu_seconds_ = 0;                 // of all records
   Runner* runner_ = nullptr;
   std::function<void(const RunRecord&)> done_;
 
@@ -106,8 +112,8 @@ class CampaignRunner final : private RunSource {
   const bool has_seeds_ = !campaign_.is_only_sweep && !setup_.plays_only_surveys;
   SweptRuns scenarios_{campaign_, sweeps_, SweptRuns::Part::scenarios, has_seeds_, keep_};
   SweptRuns cases_{campaign_, sweeps_, SweptRuns::Part::cases, has_seeds_, keep_};
-  DrawnRuns drawn_{seeds_, nullptr, keep_};
-  DrawnRuns guided_{seeds_, setup_.guide, keep_};
+  DrawnRuns drawn_{seeds_, keep_};
+  DrawnRuns timed_{seeds_, keep_, setup_.timed_cells, setup_.guide};
   // Without a limit of time, the budget is a number of runs.
   SharedBudget budget_{campaign_.timed ? SharedBudget::Unit::cpu_seconds
                                        : SharedBudget::Unit::runs};

@@ -8,7 +8,6 @@
 
 #include "harness/core/errors.hpp"
 #include "harness/core/tools/utf8.hpp"
-#include "harness/failures/failure_signs.hpp"
 #include "harness/recordings/run_changes.hpp"
 #include "harness/report/content/report_json.hpp"
 #include "harness/store/atomic_file.hpp"
@@ -48,7 +47,6 @@ std::optional<Trial> CampaignSweeps::propose(bool wants_case) {
         wants_case ? sweeps_[cell].propose_case() : sweeps_[cell].propose_survey(may_play);
     if (!trial) continue;
     trial->id = number_of(cell, trial->id);
-    trial->confirmed_signs = confirmed_signs_;
     runs_.insert(trial->id);
     return trial;
   }
@@ -63,7 +61,6 @@ sweep::Label CampaignSweeps::take(const FinishedTrial& finished) const {
 void CampaignSweeps::note(const RunRecord& record) {
   if (!record.swept) return;
   if (!record.is_adopted) runs_.insert(record.number);
-  for (const FailureSign& sign : signs_of(record.failures)) confirmed_signs_.insert(sign.key);
   sweep::Sweep& its = sweeps_[record.cell];
   its.note(campaign_.run(record.number).position, record.passes_as_survey(),
            record.coverage.situations);

@@ -47,7 +47,6 @@ class CampaignSweeps {
   std::deque<sweep::Sweep> sweeps_;
   std::array<std::size_t, 2> turns_{};  // of scenarios, and of cases
   std::set<std::size_t> runs_;
-  std::set<std::string> confirmed_signs_;  // One bug may fail hundreds of cases.
   bool is_saved_ = false;
 };
 

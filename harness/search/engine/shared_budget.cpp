@@ -19,7 +19,8 @@ std::optional<Trial> SharedBudget::propose() {
   std::iota(order.begin(), order.end(), 0);
   std::ranges::stable_sort(order, {}, [this](std::size_t index) {
     const Share& share = shares_[index];
-    return share.cost + share.running * (share.ended > 0 ? share.cost / share.ended : 1);
+    const double average = share.ended > 0 ? share.cost / share.ended : 1;
+    return (share.cost + share.running * average) / share.weight;
   });
   for (const std::size_t index : order) {
     std::optional<Trial> trial = shares_[index].source->propose();

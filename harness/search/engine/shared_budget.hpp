@@ -1,5 +1,5 @@
-// SharedBudget: makes one source of several, each of which gets the same share of the search. The
-// ids of their trials must differ. One thread.
+// SharedBudget: makes one source of several, which share the search by their weights. The ids of
+// their trials must differ. One thread.
 #pragma once
 
 #include <cstddef>
@@ -19,7 +19,7 @@ class SharedBudget final : public RunSource {
 
   // The source must outlive this object. Of those that have had the same share, the one that was
   // added first comes next.
-  void add(RunSource& source) { shares_.push_back({&source}); }
+  void add(RunSource& source, double weight = 1) { shares_.push_back({&source, weight}); }
   // Counts a run that the source did before the search was resumed, if it has been added.
   void charge(const RunSource& source, double cpu_seconds);
 
@@ -31,6 +31,7 @@ class SharedBudget final : public RunSource {
  private:
   struct Share {
     RunSource* source = nullptr;
+    double weight = 1;
     double cost = 0;  // of the runs that have ended
     int ended = 0;
     int running = 0;

@@ -1,12 +1,24 @@
 #include "harness/search/sources/drawn_runs.hpp"
 
+#include <functional>
 #include <utility>
 
+#include "harness/core/api_driver.hpp"
 #include "harness/plan/dimensions.hpp"
 #include "harness/plan/environment_traits.hpp"
 #include "harness/recordings/repeat_arguments.hpp"
 
 namespace faultline {
+
+// Only the rounds of a walk compare the answers of an API after each fault.
+TestPlan DrawnRuns::plan_of(std::size_t cell, TestPlan fresh) const {
+  if (!timed_.empty() && fresh.is_walk() && (guide_ != nullptr || fresh.workload != kApiWorkload)) {
+    const auto start_seed = fresh.start_seed;
+    fresh = timed_[cell](fresh.seed, fresh.avoided);
+    fresh.start_seed = start_seed;
+  }
+  return guide_ != nullptr ? guide_->choose(cell, fresh) : fresh;
+}
 
 std::optional<Trial> DrawnRuns::propose() {
   const Campaign& campaign = seeds_.campaign;
@@ -17,9 +29,7 @@ std::optional<Trial> DrawnRuns::propose() {
   SeedSearch& its = seeds_.searches[run.cell];
   if (seeds_.are_in_step && !its.is_ready()) return std::nullopt;
   ++next;
-  const auto guidance = [&](const TestPlan& fresh) {
-    return guide_ != nullptr ? guide_->choose(run.cell, fresh) : fresh;
-  };
+  const auto guidance = std::bind_front(&DrawnRuns::plan_of, this, run.cell);
   return Trial{.test = {its.begin(run.position, guidance), {}, true}, .id = run.number};
 }
 

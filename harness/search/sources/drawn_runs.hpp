@@ -1,5 +1,5 @@
 // DrawnRuns: the source of the runs that a campaign's seeds draw: walks, timed runs or, with a
-// guide, guided runs. One thread.
+// guide, guided runs, which are timed, too. One thread.
 #pragma once
 
 #include <cstddef>
@@ -25,17 +25,23 @@ struct CampaignSeeds {
 
 class DrawnRuns final : public RunSource {
  public:
-  // The seeds and the guide, which may be null, must outlive it.
-  DrawnRuns(CampaignSeeds& seeds, GuidedRuns* guide, KeepRecord keep)
-      : seeds_(seeds), guide_(guide), keep_(std::move(keep)) {}
+  // Each seed makes its own run, which is a walk wherever it can be. The seeds must outlive this.
+  DrawnRuns(CampaignSeeds& seeds, KeepRecord keep) : seeds_(seeds), keep_(std::move(keep)) {}
+  // Here `timed` draws, for each cell, the run that replaces a walk. The guide may be null.
+  DrawnRuns(CampaignSeeds& seeds, KeepRecord keep, std::vector<SeedSearch::Draw> timed,
+            GuidedRuns* guide)
+      : seeds_(seeds), keep_(std::move(keep)), timed_(std::move(timed)), guide_(guide) {}
 
   std::optional<Trial> propose() override;
   bool see(FinishedTrial finished) override;
 
  private:
+  TestPlan plan_of(std::size_t cell, TestPlan fresh) const;
+
   CampaignSeeds& seeds_;
-  GuidedRuns* const guide_;
   const KeepRecord keep_;
+  const std::vector<SeedSearch::Draw> timed_;
+  GuidedRuns* const guide_ = nullptr;
 };
 
 }  // namespace faultline

@@ -50,10 +50,7 @@ void GuidedRuns::look_for_new() {
 TestPlan GuidedRuns::choose(std::size_t cell, const TestPlan& fresh) {
   constexpr std::size_t kRunsBetweenLooks = 20;
   if (++chosen_ % kRunsBetweenLooks == 0) look_for_new();
-  if (!fresh.is_walk()) return cells_[cell].guide.next(fresh);
-  TestPlan timed = cells_[cell].cell.plan(fresh.seed, fresh.avoided);
-  timed.start_seed = fresh.start_seed;
-  return cells_[cell].guide.next(timed);
+  return cells_[cell].guide.next(fresh);
 }
 
 std::size_t GuidedRuns::learn(std::size_t cell, const TestPlan& plan,

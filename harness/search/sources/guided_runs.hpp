@@ -26,8 +26,7 @@ class GuidedRuns {
   GuidedRuns(const std::vector<Cell>& cells, Corpus corpus);
 
   // Returns the plan of a run, which is `fresh` if nothing is known. A guided run branches off from
-  // an earlier one, whereas all steps of a walk are drawn at once. So the seed's timed run takes
-  // the place of a walk.
+  // an earlier one, whereas all steps of a walk are drawn at once. So `fresh` must be a timed run.
   TestPlan choose(std::size_t cell, const TestPlan& fresh);
   // Returns how much of it no run of the cell had reached before.
   std::size_t learn(std::size_t cell, const TestPlan& plan, const std::vector<Reached>& reached);

@@ -212,17 +212,6 @@ std::string subject_of_class(const std::string& name) {
   return words.size() > 1 ? words[1] : "";
 }
 
-// A file that a node never syncs, renames or opens again holds little that a crash could damage.
-// Examples are locks, and files that only test whether a folder can be written.
-std::set<std::string> files_with_state(const std::map<std::string, std::vector<Case>>& classes) {
-  std::set<std::string> files;
-  for (const auto& [name, sites] : classes) {
-    if (scenario::is_among(name_of(*call_of(name)), "sync rename open"))
-      files.insert(subject_of_class(name));
-  }
-  return files;
-}
-
 }  // namespace
 
 bool Survey::avoids(std::string_view point) const {
@@ -249,18 +238,34 @@ std::string class_of(std::string_view point) {
   return name;
 }
 
+// A file that a node never syncs, renames or opens again holds little that a crash could damage.
+// Examples are locks, and files that only test whether a folder can be written.
+std::set<std::string> classes_of_state(std::span<const Survey> surveys) {
+  std::set<std::string_view> points;
+  for (const Case& one : sites_of(surveys, false)) points.insert(one.site->point);
+  std::set<std::string> classes;
+  std::set<std::string> files;
+  for (const std::string_view point : points) {
+    const std::string& name = *classes.insert(class_of(point)).first;
+    if (scenario::is_among(name_of(*call_of(name)), "sync rename open"))
+      files.insert(subject_of_class(name));
+  }
+  std::erase_if(classes, [&files](const std::string& name) {
+    return !changes_file(name) || !files.contains(subject_of_class(name));
+  });
+  return classes;
+}
+
 // Within a round, the cases of one step are neighbours, so that they can use the same checkpoint.
 std::vector<Case> cases_of(std::span<const Survey> surveys) {
   constexpr std::size_t kCasesPerHold = 4;
   constexpr std::size_t kRoundsPerMinorCase = 4;
   std::vector<std::pair<std::tuple<std::size_t, bool, const Survey*, std::size_t>, Case>> all;
   const auto classes = sites_by_class(sites_of(surveys, false));
-  const std::set<std::string> stateful = files_with_state(classes);
+  const std::set<std::string> of_state = classes_of_state(surveys);
   std::map<std::string, int> of_fault;
   for (const auto& [name, sites] : classes) {
-    const bool is_change = changes_file(name);
-    const bool matters =
-        is_change ? stateful.contains(subject_of_class(name)) : call_of(name) == PointCall::send;
+    const bool matters = of_state.contains(name) || call_of(name) == PointCall::send;
     for (const Candidate& one : candidates_of_class(sites, of_fault)) {
       const std::size_t round = one.round * (matters ? 1 : kRoundsPerMinorCase);
       const Case& its = one.its;

@@ -2,6 +2,7 @@
 // shard and every resumed sweep gets the same list.
 #pragma once
 
+#include <set>
 #include <span>
 #include <string>
 #include <vector>
@@ -31,6 +32,9 @@ struct Case {
 // of a message, the word "starting", the numbers of folders, and the parts of a path that look
 // random. All places in the code are one class.
 std::string class_of(std::string_view point);
+
+// Returns the classes of the surveys whose calls change a file that holds state of the node.
+std::set<std::string> classes_of_state(std::span<const Survey> surveys);
 
 // Returns a text that is the same for plans that run the same programs with the same settings.
 std::string system_of(const TestPlan& plan);

@@ -25,7 +25,7 @@ std::vector<Case> in_order_of_functions(const std::vector<Case>& cases,
   for (const Case& one : cases) {
     const std::string& point = one.site->point;
     const std::string function = point.substr(0, point.find(' ', point.find(' ') + 1));
-    const bool comes_later = ordinary.contains(point) == one.treatment->sequel.empty();
+    const bool comes_later = ordinary.contains(point) == one.treatment->sequel.starts_with("rush");
     ranked.emplace(
         std::tuple(of_place[point]++, comes_later, of_function[function]++, stable_hash(function)),
         one);

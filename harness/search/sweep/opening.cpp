@@ -1,5 +1,7 @@
 #include "harness/search/sweep/opening.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <tuple>
 
@@ -7,37 +9,73 @@
 #include "harness/search/campaign/fresh_seeds.hpp"
 
 namespace faultline::sweep {
+namespace {
 
-// Cases get as much time as scenarios, so the sweep can try only a few for each survey. More would
-// queue up and delay the full list, which chooses better sites. One of them is in a class that has
-// had few cases. The other is in the class with the most sites, since those of a log's writes would
-// otherwise wait for most of their faults until all rare classes have had theirs.
-std::vector<Case> Opening::take(const Survey& survey) {
-  constexpr std::size_t kCasesOfSurvey = 2;
-  std::vector<std::pair<Case, std::string>> candidates;
+std::string key_of(const Case& one) {
+  const TestPlan& plan = one.survey->plan;
+  return fmt::format("{} {} {} {} {} {}", system_of(plan), plan.nodes, one.site->point,
+                     one.site->role, one.treatment->fault, one.treatment->sequel);
+}
+
+}  // namespace
+
+// The sweep has time for only a few cases of each survey. More would queue up and delay the full
+// list, which chooses better sites. Most go to the classes that only this survey has reached so
+// far, since their code runs rarely, and above all to changes of the node's state. One more is in
+// the class with the most sites, or else a log's writes would wait long for most of their faults.
+Opening::Cases Opening::take(const Survey& survey) {
+  constexpr std::size_t kCasesOfChange = 3;
+  constexpr std::size_t kMaxOfNewClasses = 8;
+  const std::set<std::string> of_state = classes_of_state({&survey, 1});
+  Candidates all;
   for (const Case& one : cases_of({&survey, 1})) {
-    if (one.site->step > 0) candidates.emplace_back(one, class_of(one.site->point));
+    if (one.site->step > 0) all.emplace_back(one, class_of(one.site->point));
   }
+  if (is_fresh_seed(survey.plan.seed)) Rng(survey.plan.seed).split("opening").shuffle(all);
+  Candidates changes;
+  Candidates others;
+  for (const auto& one : all) {
+    if (!of_class_.contains(one.second))
+      (of_state.contains(one.second) ? changes : others).push_back(one);
+  }
+  std::size_t new_changes = 0;
+  std::size_t new_others = 0;
+  for (const auto& [one, name] : all) {
+    if (of_class_.emplace(name, 0).second) ++(of_state.contains(name) ? new_changes : new_others);
+  }
+  const auto by_cases = [this](const std::string& name) { return of_class_[name]; };
+  Cases cases{choose(changes, std::min(kCasesOfChange * new_changes, kMaxOfNewClasses), by_cases)};
+  std::ranges::copy(choose(others, std::min<std::size_t>(new_others, 1), by_cases),
+                    std::back_inserter(cases.of_new_classes));
   std::map<std::string, std::ptrdiff_t> sites;
   for (const Site& site : survey.sites) ++sites[class_of(site.point)];
-  if (is_fresh_seed(survey.plan.seed)) Rng(survey.plan.seed).split("opening").shuffle(candidates);
+  cases.others = choose(all, 1, [&sites](const std::string& name) { return -sites[name]; });
+  return cases;
+}
+
+std::vector<Case> Opening::choose(Candidates& candidates, std::size_t count,
+                                  const std::function<std::ptrdiff_t(const std::string&)>& rank) {
   std::vector<Case> cases;
-  while (cases.size() < kCasesOfSurvey && !candidates.empty()) {
+  while (cases.size() < count && !candidates.empty()) {
     const auto best = std::ranges::min_element(candidates, {}, [&](const auto& one) {
       const std::string& fault = one.first.treatment->fault;
-      return std::tuple(of_pair_[{fault, one.second}], of_fault_[fault],
-                        cases.empty() ? of_class_[one.second] : -sites[one.second]);
+      return std::tuple(of_pair_[{fault, one.second}], of_fault_[fault], rank(one.second));
     });
     const Case& its = best->first;
     ++of_fault_[its.treatment->fault];
     ++of_class_[best->second];
     ++of_pair_[{its.treatment->fault, best->second}];
-    const Survey& kept =
-        kept_.emplace_back(Survey{survey.plan, {*its.site}, {*its.treatment}, survey.position});
+    given_.insert(key_of(its));
+    const Survey& kept = kept_.emplace_back(
+        Survey{its.survey->plan, {*its.site}, {*its.treatment}, its.survey->position});
     cases.push_back({&kept, kept.sites.data(), kept.treatments.data()});
     candidates.erase(best);
   }
   return cases;
+}
+
+bool Opening::has_like(const Case& one) const {
+  return given_.contains(key_of(one));
 }
 
 }  // namespace faultline::sweep

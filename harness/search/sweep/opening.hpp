@@ -3,7 +3,9 @@
 #pragma once
 
 #include <deque>
+#include <functional>
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -13,15 +15,30 @@ namespace faultline::sweep {
 
 class Opening {
  public:
+  struct Cases {
+    std::vector<Case> of_new_classes;  // No earlier survey has reached their classes.
+    std::vector<Case> others;
+  };
+
   // Returns a few cases of the next survey, with the pairs of a fault and a class that have had the
   // fewest. They point into the opening.
-  std::vector<Case> take(const Survey& survey);
+  Cases take(const Survey& survey);
   std::size_t size() const { return kept_.size(); }  // It has given so many cases.
 
+  // Returns whether it has given a case with the same system, point, role, fault and sequel.
+  bool has_like(const Case& one) const;
+
  private:
+  using Candidates = std::vector<std::pair<Case, std::string>>;  // with their classes
+
+  // Moves up to `count` of the candidates into the opening. The lowest rank of a class breaks ties.
+  std::vector<Case> choose(Candidates& candidates, std::size_t count,
+                           const std::function<std::ptrdiff_t(const std::string&)>& rank);
+
   std::deque<Survey> kept_;  // Each has the one site and the one treatment of a case.
+  std::set<std::string> given_;  // It has the keys of those cases.
   std::map<std::string, int> of_fault_;
-  std::map<std::string, int> of_class_;
+  std::map<std::string, int> of_class_;  // It has every class that a survey has reached.
   std::map<std::pair<std::string, std::string>, int> of_pair_;  // of a fault and a class
 };
 

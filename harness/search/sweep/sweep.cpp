@@ -182,6 +182,17 @@ void Sweep::put_off_sequels(std::size_t index) {
   });
 }
 
+// Returns the indices of those that belong to this shard.
+std::vector<std::size_t> Sweep::add_cases(const std::vector<Case>& cases) {
+  std::vector<std::size_t> own;
+  for (const Case& one : cases) {
+    if (std::cmp_equal(cases_.size() % static_cast<std::size_t>(shard_.count), shard_.index))
+      own.push_back(cases_.size());
+    cases_.push_back(one);
+  }
+  return own;
+}
+
 void Sweep::note(std::size_t position, bool has_passed,
                  const std::map<std::string, bool>& situations) {
   have_passed_[position] = has_passed;
@@ -199,11 +210,11 @@ void Sweep::note(std::size_t position, bool has_passed,
     // A later scenario may still show that the cluster needs all of its nodes.
     const TestPlan& plan = *plans_[opened_];
     const Survey survey{plan, stored_sites(file_of(opened_)), treatments_for(plan, true), opened_};
-    for (const Case& one : opening_.take(survey)) {
-      if (std::cmp_equal(cases_.size() % static_cast<std::size_t>(shard_.count), shard_.index))
-        own_cases_.push_back(cases_.size());
-      cases_.push_back(one);
-    }
+    const Opening::Cases cases = opening_.take(survey);
+    // The cases of new classes overtake those that wait.
+    const std::vector<std::size_t> early = add_cases(cases.of_new_classes);
+    own_cases_.insert(own_cases_.begin(), early.begin(), early.end());
+    std::ranges::copy(add_cases(cases.others), std::back_inserter(own_cases_));
   }
   list_cases();
 }
@@ -239,6 +250,8 @@ void Sweep::list_cases() {
     });
   }
   std::vector<Case> all = cases_of(surveys_);
+  std::stable_partition(all.begin(), all.end(),
+                        [this](const Case& one) { return !opening_.has_like(one); });
   scope_.omissions = add_other_visits(surveys_, all);
   cases_.insert(cases_.end(), all.begin(), all.end());
   std::vector<std::size_t> share = share_of(cases_, opening_.size(), shard_);

@@ -71,6 +71,7 @@ class Sweep {
   std::filesystem::path file_of(std::size_t position) const;
   void store_survey(std::size_t position, std::string_view sites) const;
   void put_off_sequels(std::size_t index);
+  std::vector<std::size_t> add_cases(const std::vector<Case>& cases);
   void list_cases();
   void store_names_of_cases() const;
   Label label_of(std::size_t index) const;

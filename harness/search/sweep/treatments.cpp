@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
 #include <stdexcept>
 
 #include "harness/core/avoided.hpp"
@@ -48,7 +49,7 @@ const std::vector<FaultRow>& fault_rows() {
       {"reset", "reset", "connect accept send answer", {""}},
       {"stop", "pause-after", slow_calls, {"shutdown comeback"}},
       {"short-write", "short-write", "write", {"live-on comeback", "live-on relapse comeback"}},
-      {"hold", "delay", "hold", {"late-kill comeback", ""}},
+      {"hold", "delay", "hold", {"late-kill comeback", "rush comeback"}},
       // A recovery may leave a file torn or unsynced, which only the next recovery notices.
       {"kill", "kill-after", changes, {"relapse comeback", "aftershock comeback"}},
       {"power", "power-after", "write", {"relapse comeback"}},
@@ -58,15 +59,23 @@ const std::vector<FaultRow>& fault_rows() {
   return kRows;
 }
 
+const Scenario& shipped_sequel(const std::string& name) {
+  static const std::map<std::string, Scenario> kAll = [] {
+    std::map<std::string, Scenario> all;
+    for (const scenario::ShippedFile& file : scenario::shipped_files()) {
+      if (file.folder == "sequels")
+        all.emplace(file.name, require(read_scenario(file.text, scenario::Dialect::sequel)));
+    }
+    return all;
+  }();
+  if (!kAll.contains(name)) throw std::invalid_argument("there is no sequel " + name);
+  return kAll.at(name);
+}
+
 Scenario sequel_of(std::string_view names) {
   Scenario all;
   for (const std::string& name : scenario::words_of(names)) {
-    const auto& files = scenario::shipped_files();
-    const auto file = std::ranges::find_if(files, [&name](const scenario::ShippedFile& one) {
-      return one.folder == "sequels" && one.name == name;
-    });
-    if (file == files.end()) throw std::invalid_argument("there is no sequel " + name);
-    const Scenario one = require(read_scenario(file->text, scenario::Dialect::sequel));
+    const Scenario& one = shipped_sequel(name);
     all.needs.insert(all.needs.end(), one.needs.begin(), one.needs.end());
     all.steps.insert(all.steps.end(), one.steps.begin(), one.steps.end());
   }
@@ -163,7 +172,7 @@ TestPlan with_strike(TestPlan survey, const Site& site, const Treatment& treatme
   if (site.count > 1) trap.fields.push_back({"count", site.count});
   // The later steps of the scenario were not written for this fault.
   if (trap.steps.empty()) trap.fields.push_back({"afterwards", "any"});
-  // A hold outlasts the wait of `late-kill`, but not the usual time-outs.
+  // A hold outlasts the wait of `late-kill`, but neither that of `rush` nor the usual time-outs.
   if (!place_of(at).empty()) trap.fields.push_back({"delay", "400ms"});
   Scenario struck = steps_of(survey);
   struck.about += fmt::format("{} sweep has added the fault {} at `{}`",

@@ -5,6 +5,7 @@
 #include <set>
 
 #include "harness/core/rng.hpp"
+#include "harness/search/campaign/plans/scenario_order.hpp"
 #include "harness/search/campaign/plans/setting_pairs.hpp"
 #include "harness/search/campaign/plans/swept_scenarios.hpp"
 #include "harness/search/engine/shared_budget.hpp"
@@ -46,6 +47,16 @@ TEST(SharedBudget, GivesEachSourceTheSameTimeUntilOneEndsTheSearch) {
   search(runner, budget, Outcomes::as_they_end);
   EXPECT_EQ(sources[1].seen, 20U);
   for (const CountingSource& source : sources) EXPECT_NEAR(source.used, 140, 7.001);
+}
+
+TEST(SharedBudget, GivesMoreTimeToASourceWithMoreWeight) {
+  std::array sources{CountingSource(10, 100), CountingSource(5, 1000)};
+  SharedBudget budget(SharedBudget::Unit::cpu_seconds);
+  budget.add(sources[0], 2);
+  budget.add(sources[1], 0.5);
+  Runner runner({.run = with_cost});
+  search(runner, budget, Outcomes::as_they_end);
+  EXPECT_NEAR(sources[1].used, 25, 0.501);
 }
 
 TEST(SharedBudget, SpreadsTheRunsThatBeginTogetherAndCountsEarlierOnes) {
@@ -110,6 +121,47 @@ TEST(SweptSettings, AreTheDefaultsFirstWithAnySeedAndThenAllPairs) {
     EXPECT_THAT(pairs_in(rows),
                 IsSupersetOf({Pair("pre-vote=on", every), Pair("pre-vote=off", every)}));
   }
+}
+
+TEST(SweptScenarios, OfASingleNodeTakeTurnsWithThoseOfTheClusterBeforeAnySettingChanges) {
+  const ScratchDirectory scratch;
+  PlanOptions options;
+  options.give("--target",
+               write_folder(scratch / "kv", std::string(R"("min_nodes": 1, )") + kSettings));
+  std::string sizes;  // This has the number of nodes of each scenario with the default settings.
+  bool has_other_settings = false;
+  for (const TestPlan& plan : swept_scenarios("all", options).plans) {
+    const bool is_default = plan.scenario_name.find(" with ") == std::string::npos;
+    EXPECT_FALSE(is_default && has_other_settings) << plan.scenario_name;
+    has_other_settings |= !is_default;
+    if (is_default) sizes += std::to_string(plan.nodes);
+  }
+  EXPECT_TRUE(has_other_settings);
+  EXPECT_THAT(sizes, testing::MatchesRegex("31+3+1.*3.*"));
+}
+
+TestPlan plan_with(const std::string& name, const std::string& steps) {
+  return {.nodes = 3, .scenario = "steps: [" + steps + "]", .scenario_name = name};
+}
+
+TEST(ScenarioOrder, CountsWorkAndWaitsButNoInstantSteps) {
+  const auto cost = [](const std::string& steps) { return estimated_cost(plan_with("", steps)); };
+  EXPECT_EQ(cost("writes: 5, name: {a: any}, isolate: a"), cost("writes: 5"));
+  EXPECT_GT(cost("writes: 5, restart: all"), cost("writes: 5"));
+  EXPECT_GT(cost("load, await: 4s"), 5 * cost("load, load: off, await: 4s"));
+  EXPECT_EQ(cost("repeat: {times: 4, steps: [writes: 5]}"), cost("writes: 20"));
+}
+
+TEST(ScenarioOrder, LetsACostlyScenarioDelayNoCheapOnesOfAnotherList) {
+  const std::vector cheap(4, plan_with("c", "writes: 25"));  // 30 each
+  const std::vector costly{plan_with("A", "writes: 100"), plan_with("B", "writes: 100")};  // 75
+  const auto order = [](const std::vector<std::vector<TestPlan>>& lists) {
+    std::string names;
+    for (const TestPlan& plan : in_equal_shares(lists)) names += plan.scenario_name;
+    return names;
+  };
+  EXPECT_EQ(order({cheap, costly}), "ccAccB");
+  EXPECT_EQ(order({{}, costly, cheap}), "AccccB");
 }
 
 TEST(SettingRange, TakesOnlyItsOwnNumbers) {

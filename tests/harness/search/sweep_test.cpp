@@ -119,13 +119,34 @@ TEST(Sweep, TheOpeningTriesEachFaultBeforeAnyTwice) {
   survey.sites.push_back({.step = 0, .point = "write b"});
   Opening opening;
   std::vector<Case> cases;
-  for (; survey.position < 6; ++survey.position)
-    std::ranges::copy(opening.take(survey), std::back_inserter(cases));
+  for (; survey.position < 6; ++survey.position) {
+    const Opening::Cases taken = opening.take(survey);
+    EXPECT_THAT(taken.of_new_classes, SizeIs(survey.position == 0 ? 7 : 0));
+    std::ranges::copy(taken.of_new_classes, std::back_inserter(cases));
+    std::ranges::copy(taken.others, std::back_inserter(cases));
+  }
   survey.sites.clear();
-  ASSERT_THAT(cases, SizeIs(12));
+  ASSERT_THAT(cases, SizeIs(13));
   EXPECT_THAT(faults_in(std::span(cases).first(11)), SizeIs(11));
   EXPECT_EQ(cases.back().survey->position, 5U);
   for (const Case& one : cases) EXPECT_EQ(one.site->step, 1U);
+}
+
+TEST(Sweep, TheOpeningGivesMostCasesToStateThatNoEarlierScenarioHasChanged) {
+  Survey survey{plan_of_etcd(3), {}, treatments_for(plan_of_etcd(3))};
+  const auto reach = [&survey](std::initializer_list<const char*> points) {
+    for (const char* point : points)
+      survey.sites.push_back({.step = 1, .point = point, .takes_space = true});
+  };
+  Opening opening;
+  reach({"write log", "sync log"});
+  const Case first = opening.take(survey).of_new_classes.at(0);
+  EXPECT_TRUE(opening.has_like(first));
+  reach({"create lock", "unlink lock", "write snap", "rename snap"});
+  std::map<std::string, int> of_file;
+  for (const Case& one : opening.take(survey).of_new_classes)
+    ++of_file[one.site->point.substr(one.site->point.find(' ') + 1)];
+  EXPECT_EQ(of_file, (std::map<std::string, int>{{"lock", 1}, {"snap", 6}}));
 }
 
 TEST(Sweep, AClassBeginsWithItsRarestPoint) {

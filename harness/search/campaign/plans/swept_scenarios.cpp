@@ -3,6 +3,8 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <functional>
+#include <map>
 #include <nlohmann/json.hpp>
 #include <span>
 
@@ -22,6 +24,7 @@
 #include "harness/report/content/report_json.hpp"
 #include "harness/scenario/language.hpp"
 #include "harness/scenario/scenario_reader.hpp"
+#include "harness/search/campaign/plans/scenario_order.hpp"
 #include "harness/search/campaign/plans/setting_pairs.hpp"
 #include "harness/search/sources/ingredients.hpp"
 
@@ -63,31 +66,6 @@ bool has_step(const TestPlan& plan, std::string_view verbs) {
   });
 }
 
-// The unit is about a second of an idle node, or five operations.
-double cost_of(const std::vector<scenario::Step>& steps, int rate) {
-  constexpr double kOpsInUnit = 5;
-  constexpr double kOpsOfSnapshot = 100;
-  double cost = 0;
-  for (const scenario::Step& step : steps) {
-    const auto most = [&step](const char* field) {
-      return static_cast<double>(scenario::count_in(step.get(field, 1))->max);
-    };
-    cost += step.steps.empty() ? 1 : most("times") * cost_of(step.steps, rate);
-    if (step.has("time")) cost += to_seconds(scenario::time_in(step.get("time"))->max);
-    if (step.verb == "writes") cost += most("count") / kOpsInUnit;
-    if (step.verb == "load" && step.fields.empty()) cost += rate / kOpsInUnit / 4;
-    if (step.has("snapshot")) cost += kOpsOfSnapshot / kOpsInUnit;
-    if (step.verb == "lag") cost += 10 * kOpsOfSnapshot / kOpsInUnit;
-  }
-  return cost;
-}
-
-// Estimates the CPU time of a scenario from its steps, so that all shards agree on it.
-double cost_of(const TestPlan& plan) {
-  const auto& read = scenario::steps_of(plan);
-  return read ? plan.nodes * cost_of(read->steps, plan.rate) : 0;
-}
-
 TestPlan survey_of(const std::string& name, const PlanOptions& typed) {
   return sweep::unrolled(open_scenario(name, with_default(typed, "--survey", "true")).test.plan);
 }
@@ -111,35 +89,55 @@ class SweptCatalogue {
   explicit SweptCatalogue(const PlanOptions& typed)
       : options_(in_virtual_time(typed, typed.plan())), usual_(options_.plan(TestPlan().seed)) {}
 
-  // The cluster comes first, since it reaches the most code. A single node follows, because there
-  // no peer can repair the damage. The effect of an operator's action depends on the data, so the
-  // scenarios with such actions are played with the other main workloads, too. Those variants have
-  // the last choice of each setting, which mostly makes rare work frequent, such as snapshots.
+  // The cluster, the API and a single node each reach code that the others do not, so they take
+  // turns. On a single node no peer can repair the damage. All three have the default settings
+  // first, and then the other ones. The effect of an operator's action depends on the data, so the
+  // scenarios with such actions are also played with the other main workloads. Those have the last
+  // choice of each setting, which mostly makes rare work frequent, such as snapshots.
   sweep::Scenarios scenarios() && {
     constexpr std::size_t kMaxWorkloads = 4;
     const TargetEntry target = require<UsageError>(find_target(usual_.target));
-    const bool may_be_alone = target.min_nodes == 1 && usual_.nodes > 1 &&
-                              !options_.is_typed("--nodes") && !avoids(avoided_nodes(1));
-    const PlanOptions smallest = may_be_alone ? with_default(options_, "--nodes", "1") : options_;
-    const std::string size = may_be_alone ? " on one node" : "";
     const std::vector<SettingChoices> settings = open_settings();
     const std::vector<SettingChoices> rows = rows_with_all_pairs(settings);
+    std::vector<Family> families(2, family_of(options_, ""));
+    const auto is_of_api = [](const std::string& name) { return name.starts_with("api-"); };
+    std::erase_if(families[0].names, is_of_api);
+    std::erase_if(families[1].names, std::not_fn(is_of_api));
+    const bool may_be_alone = target.min_nodes == 1 && usual_.nodes > 1 &&
+                              !options_.is_typed("--nodes") && !avoids(avoided_nodes(1));
+    if (may_be_alone)
+      families.push_back(family_of(with_default(options_, "--nodes", "1"), " on one node"));
+    std::vector<Plans> first;
+    std::vector<Plans> later;
+    first.reserve(families.size());
+    for (const Family& family : families) first.push_back(plans_of(family, rows.front()));
+    for (std::size_t i = 0; i < families.size(); ++i)
+      later.push_back(with_other_rows(families[i], first[i], std::span(rows).subspan(1)));
     SettingChoices last;
     for (const SettingChoices& choices : settings) last.push_back(choices.back());
-    add(options_, rows.front(), "");
-    add_other_rows(std::span(rows).subspan(1));
-    if (may_be_alone) add(smallest, last, size);
+    const Family& smallest = families.back();
     for (std::size_t i = 1; i < std::min(target.workloads.size(), kMaxWorkloads); ++i) {
       if (!draws_workload(usual_, options_.given(), target)) break;
       const std::string& workload = target.workloads[i];
       if (avoids(avoided_workload(workload))) continue;
-      add(with_default(smallest, "--workload", workload), last,
-          fmt::format("{} with {}", size, workload), "maintain");
+      later.push_back(plans_of(family_of(with_default(smallest.options, "--workload", workload),
+                                         smallest.suffix + " with " + workload, "maintain"),
+                               last));
     }
+    result_.plans = in_equal_shares(std::move(first));
+    std::ranges::move(in_equal_shares(std::move(later)), std::back_inserter(result_.plans));
     return std::move(result_);
   }
 
  private:
+  using Plans = std::vector<TestPlan>;
+  // These scenarios are played with the same options, the cheapest first.
+  struct Family {
+    PlanOptions options;
+    std::string suffix;  // of their names
+    std::vector<std::string> names = {};
+  };
+
   bool avoids(const std::string& name) const {
     return std::ranges::count(usual_.avoided, name) > 0;
   }
@@ -166,75 +164,82 @@ class SweptCatalogue {
     return all;
   }
 
-  // Adds each scenario once more. They take turns with the rows, and each row gets at least one.
-  void add_other_rows(std::span<const SettingChoices> rows) {
-    std::vector<TestPlan> played = result_.plans;
-    std::erase_if(played, [](const auto& plan) { return plan.scenario_name.starts_with(kCrowd); });
-    if (rows.empty() || played.empty()) return;
-    for (std::size_t i = 0; i < std::max(played.size(), rows.size()); ++i) {
-      const TestPlan& first = played[i % played.size()];
-      const std::string& name = first.scenario_name;
-      add_survey(name, with_row(options_, name, rows[i % rows.size()]), "");
-      TestPlan& again = result_.plans.back();
-      again.scenario_name += fmt::format(" with {}", fmt::join(again.settings, ","));
-      if (again.settings == first.settings) result_.plans.pop_back();
-    }
-  }
-
-  // With `verb`, it adds only the scenarios that have such a step.
-  void add(const PlanOptions& options, const SettingChoices& row, const std::string& suffix,
-           std::string_view verb = {}) {
-    std::vector<NamedTest> tests = catalogue_tests(options, true);
-    // The first start is swept with the first scenario, which must show what a kill has left.
-    std::map<std::string, double> costs;
-    for (const NamedTest& one : tests) {
-      // The few scenarios of the API follow, since they reach code that no other one does. Those
-      // with a twin lead them, since they are there only if the user has asked for them.
-      const bool is_early = one.name.starts_with("api-");
-      costs[one.name] = one.name == "first-start" ? 0 : is_early ? 1 : cost_of(one.test.plan);
-      if (is_early && scenario::has_twin(one.test.plan)) costs[one.name] = 0.5;
-    }
-    std::ranges::stable_sort(tests, {}, [&costs](const auto& one) { return costs.at(one.name); });
-    for (NamedTest& test : tests) {
-      if (test.why_skipped.empty()) test.why_skipped = why_avoided(test.test.plan);
+  // With `verb`, the family has only the scenarios with such a step.
+  Family family_of(const PlanOptions& options, const std::string& suffix,
+                   std::string_view verb = {}) {
+    std::multimap<double, std::string> by_cost;
+    for (NamedTest& test : catalogue_tests(options, true)) {
+      const TestPlan& plan = test.test.plan;
+      if (test.why_skipped.empty()) test.why_skipped = why_avoided(plan);
       if (!test.why_skipped.empty() && suffix.empty())
         result_.skipped[test.name] = test.why_skipped;
-      if (!test.why_skipped.empty() || (!verb.empty() && !has_step(test.test.plan, verb))) continue;
-      if (test.name != kCrowd) {
-        add_survey(test.name, with_row(options, test.name, row), suffix);
-      } else if (suffix.empty()) {
-        add_crowds();
+      if (!test.why_skipped.empty() || (!verb.empty() && !has_step(plan, verb))) continue;
+      // The first start is swept with the first scenario, which must show what a kill has left.
+      by_cost.emplace(test.name == "first-start" ? 0 : estimated_cost(plan), test.name);
+    }
+    Family family{options, suffix};
+    for (const auto& [cost, name] : by_cost) family.names.push_back(name);
+    return family;
+  }
+
+  Plans plans_of(const Family& family, const SettingChoices& row) {
+    Plans plans;
+    for (const std::string& name : family.names) {
+      if (name != kCrowd) {
+        plans.push_back(survey(name, with_row(family.options, name, row), family.suffix));
+      } else if (family.suffix.empty()) {
+        add_crowds(plans);
       }
     }
+    return plans;
+  }
+
+  // Returns each scenario once more. They take turns with the rows, and each row gets at least one.
+  Plans with_other_rows(const Family& family, const Plans& first,
+                        std::span<const SettingChoices> rows) {
+    std::vector<std::string> names = family.names;
+    std::erase(names, kCrowd);
+    Plans plans;
+    if (rows.empty() || names.empty()) return plans;
+    for (std::size_t i = 0; i < std::max(names.size(), rows.size()); ++i) {
+      const std::string& name = names[i % names.size()];
+      TestPlan again =
+          survey(name, with_row(family.options, name, rows[i % rows.size()]), family.suffix);
+      const auto played = std::ranges::find(first, again.scenario_name, &TestPlan::scenario_name);
+      if (again.settings == played->settings) continue;
+      again.scenario_name += fmt::format(" with {}", fmt::join(again.settings, ","));
+      plans.push_back(std::move(again));
+    }
+    return plans;
   }
 
   // The crowd has no fault and costs most, so it is played once, with the default settings. But a
   // race between transactions may need thousands of them, and settings choose how they are locked.
   // So with transactions, each further choice of a setting gets a crowd of its own.
-  void add_crowds() {
-    add_survey(kCrowd, options_, "");
+  void add_crowds(Plans& plans) {
+    const TestPlan usual = plans.emplace_back(survey(kCrowd, options_, ""));
     if (!is_of_transactions(usual_.workload) || !traits_of(usual_.environment).emulates_kernel)
       return;
-    const std::vector<std::string> defaults = result_.plans.back().settings;
-    std::uint64_t seed = result_.plans.back().seed;
+    std::uint64_t seed = usual.seed;
     for (const std::vector<std::string>& choices : pool_for(usual_).settings) {
       for (const std::string& choice : std::span(choices).subspan(1)) {
         if (avoids(choice)) continue;
-        add_survey(kCrowd, with_default(options_, "--set", choice), " with " + choice);
-        result_.plans.back().seed = ++seed;
-        if (result_.plans.back().settings == defaults) result_.plans.pop_back();  // --set fixes it.
+        TestPlan plan = survey(kCrowd, with_default(options_, "--set", choice), " with " + choice);
+        plan.seed = ++seed;
+        if (plan.settings != usual.settings) plans.push_back(std::move(plan));  // --set may fix it.
       }
     }
   }
 
-  void add_survey(const std::string& name, const PlanOptions& options, const std::string& suffix) {
-    TestPlan& plan = result_.plans.emplace_back(survey_of(name, options));
+  TestPlan survey(const std::string& name, const PlanOptions& options, const std::string& suffix) {
+    TestPlan plan = survey_of(name, options);
     plan.scenario_name += suffix;
     plan.time_limit = 3 * plan.recovery_bound;  // --time-limit is meant for the random runs.
-    if (!tests_api(plan)) return;
+    if (!tests_api(plan)) return plan;
     // The seed draws the subset of the calls, so with one seed some calls would never be sent.
     if (api_surveys_ > 0 && !plan.start_seed) plan.start_seed = plan.seed;
     plan.seed += api_surveys_++;
+    return plan;
   }
 
   const PlanOptions options_;

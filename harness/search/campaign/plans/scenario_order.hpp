@@ -1,0 +1,18 @@
+// The order in which a sweep plays its scenarios. It follows from their steps alone, so that all
+// shards agree on it. Pure functions.
+#pragma once
+
+#include <vector>
+
+#include "harness/plan/plan.hpp"
+
+namespace faultline {
+
+// Estimates the CPU time of a scenario. The unit is about a second of an idle node.
+double estimated_cost(const TestPlan& plan);
+
+// Merges the lists so that each has had about the same CPU time at any moment. Each list keeps its
+// order, and the first plan of the first list comes first.
+std::vector<TestPlan> in_equal_shares(std::vector<std::vector<TestPlan>> lists);
+
+}  // namespace faultline
