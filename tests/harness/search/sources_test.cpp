@@ -5,6 +5,7 @@
 #include <set>
 
 #include "harness/core/rng.hpp"
+#include "harness/search/campaign/campaign_runner.hpp"
 #include "harness/search/campaign/plans/scenario_order.hpp"
 #include "harness/search/campaign/plans/setting_pairs.hpp"
 #include "harness/search/campaign/plans/swept_scenarios.hpp"
@@ -162,6 +163,33 @@ TEST(ScenarioOrder, LetsACostlyScenarioDelayNoCheapOnesOfAnotherList) {
   };
   EXPECT_EQ(order({cheap, costly}), "ccAccB");
   EXPECT_EQ(order({{}, costly, cheap}), "AccccB");
+}
+
+TEST(CampaignRunner, TellsEachRunWhichFailuresNeedNoSecondRun) {
+  const ScratchDirectory scratch;
+  PlanOptions options;
+  options.give("--bug", "stale-read");
+  const auto draw = [&options](std::uint64_t seed, const std::vector<std::string>& avoided) {
+    return options.plan(seed, avoided);
+  };
+  Campaign campaign;
+  campaign.cells.push_back({.name = "raft", .options = "--bug stale-read"});
+  campaign.seeds = *SeedSet::parse("1-8");
+  CampaignSetup setup;
+  setup.directory = scratch / "campaign";
+  setup.cells.emplace_back(draw);
+  setup.keep_going = true;
+  bool has_failed = false;
+  int later_runs = 0;
+  Runner runner({.run = [&](const Trial& trial, const TrialSetting& setting) {
+    EXPECT_EQ(!trial.confirmed_signs.empty(), has_failed);
+    later_runs += has_failed ? 1 : 0;
+    return run_trial(trial, setting);
+  }});
+  CampaignRunner(campaign, setup).run(runner, [&](const RunRecord& record) {
+    has_failed |= record.verdict == Verdict::invalid;
+  });
+  EXPECT_GT(later_runs, 0);
 }
 
 TEST(SettingRange, TakesOnlyItsOwnNumbers) {
