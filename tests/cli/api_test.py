@@ -134,6 +134,8 @@ class Api(ScratchTarget):
         self.edit("service.py", NEW_KEY, NEW_KEY + '            threading.Timer('
                   '0.2, self.retry_later, [self.round]).start()\n')
         self.edit("service.py", "    def build_index", RETRY + "    def build_index")
+        # A lost packet must not replace the primary, or another node would give the later answer.
+        self.edit("replica.py", "self.heard + PATIENCE", "self.heard + 2")
         said = " ".join(self.run_program(f"doctor {FIXED}", 2).stdout.split())
         self.assertRegex(said, r'findTickets.* have changed by themselves .* "settle": \d\d')
 
