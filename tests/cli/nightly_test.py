@@ -100,13 +100,16 @@ class FreshSeeds(Shards):
         self.assertIn("--shared", self.run_program(f"{command} 0/2 --dir one", 254).stderr)
 
     def test_a_sweep_begins_elsewhere_and_still_tries_all_cases(self):
-        orders = []
+        orders, beginnings = [], set()
         for seed in (1, 5_000_001, 6_000_001):
             runs, summary = self.search(f"{SIMULATED} --jobs 1 --seed {seed}")
-            orders.append([run["sweep"]["case"] for run in runs if run["sweep"]["case"]])
+            cases = [run["sweep"] for run in runs if run["sweep"]["case"]]
+            orders.append([case["case"] for case in cases])
+            beginnings.add(tuple((case["point"], case["fault"]) for case in cases[:12]))
             self.assertEqual(sorted(orders[-1]), list(range(1, summary["sweep"]["cases"] + 1)))
         self.assertEqual(orders[0], sorted(orders[0]))
-        self.assertEqual(len({tuple(order[:12]) for order in orders}), 3)
+        self.assertEqual(len({tuple(order) for order in orders}), 3)
+        self.assertEqual(len(beginnings), 3)
 
 
 class OutsideSignals(Shards):
