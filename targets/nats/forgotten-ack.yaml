@@ -4,6 +4,7 @@ versions: 2.15.4
 env: virtual
 workload: api
 steps:
+  - await: 2s  # Servers may be ready before all their routes are up.
   - {call: create_stream, with: {stream: A, config: {}}}
   - {call: create_consumer, with: {stream: A, consumer: c, config: {ack_policy: all, ack_wait: 86400000000000}}}
   - {call: publish_batch, with: {stream: A, keys: [x, x, x], batch: a}}

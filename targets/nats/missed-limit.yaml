@@ -4,6 +4,7 @@ versions: 2.15.4
 env: virtual
 workload: api
 steps:
+  - await: 2s  # Servers may be ready before all their routes are up.
   - {call: create_stream, with: {stream: A, config: {max_msgs: 1}}}
   - {call: publish, with: {stream: A, key: x}}
   - kill: follower
