@@ -8,8 +8,8 @@
 
 namespace faultline::api {
 
-inline constexpr std::int64_t kLargeText =
-    10'000;  // It is longer than a page, and than most buffers.
+// Such a text is longer than a page, and than most buffers.
+inline constexpr std::int64_t kLargeText = 10'000;
 
 // Returns the text of this shape that has this number, which is from 1 to 9.
 std::string pool_text(const Shape& shape, std::int64_t number);
