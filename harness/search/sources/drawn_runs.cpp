@@ -10,7 +10,8 @@
 
 namespace faultline {
 
-// Only the rounds of a walk compare the answers of an API after each fault.
+// Without a guide, a walk of the workload `api` stays a walk, since a timed run would not compare
+// the answers after each fault.
 TestPlan DrawnRuns::plan_of(std::size_t cell, TestPlan fresh) const {
   if (!timed_.empty() && fresh.is_walk() && (guide_ != nullptr || fresh.workload != kApiWorkload)) {
     const auto start_seed = fresh.start_seed;
