@@ -54,9 +54,7 @@ std::vector<CallSite> find_call_sites(Code code) {
     const Code moved = code.subspan(at, length);
     found.push_back({at, {moved.begin(), moved.end()}, is_for_shortcut});
   };
-  for (std::size_t at = find_byte(code, 0x0f, 0); at < code.size();
-       at = find_byte(code, 0x0f, at + 1)) {
-    if (at + 1 == code.size() || code[at + 1] != 0x05) continue;  // `syscall`
+  for (const std::size_t at : find_pairs(code, 0x0f, {0x05})) {  // `syscall`
     if (at >= kLoadNumber && loads_one_of(code.subspan(at - kLoadNumber), kAnswered)) {
       add(at - kLoadNumber, kLoadNumber);
     } else if (at >= kLoadNumber && loads_one_of(code.subspan(at - kLoadNumber), kSkipped)) {

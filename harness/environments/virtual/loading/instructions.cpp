@@ -1,9 +1,13 @@
 #include "harness/environments/virtual/loading/instructions.hpp"
 
+#include <emmintrin.h>
+
 #include <algorithm>
 #include <array>
+#include <bit>
 #include <bitset>
 #include <cstring>
+#include <string_view>
 
 namespace faultline::virtual_time {
 namespace {
@@ -279,12 +283,27 @@ bool is_meant(Code code, Unrepeatable& found) {
 
 }  // namespace
 
-std::size_t find_byte(Code code, std::uint8_t byte, std::size_t begin) {
-  if (begin >= code.size()) return code.size();
-  const void* const found = std::memchr(&code[begin], byte, code.size() - begin);
-  return found == nullptr
-             ? code.size()
-             : static_cast<std::size_t>(static_cast<const std::uint8_t*>(found) - code.data());
+// A byte such as 0x0f is so frequent that memchr() would return after a few bytes each time.
+std::vector<std::size_t> find_pairs(Code code, std::uint8_t first,
+                                    std::initializer_list<std::uint8_t> seconds) {
+  const auto matches = [code](std::size_t at, std::uint8_t byte) {
+    const __m128i bytes = _mm_loadu_si128(reinterpret_cast<const __m128i*>(&code[at]));
+    return static_cast<unsigned>(
+        _mm_movemask_epi8(_mm_cmpeq_epi8(bytes, _mm_set1_epi8(static_cast<char>(byte)))));
+  };
+  std::vector<std::size_t> places;
+  std::size_t at = 0;
+  for (; at + sizeof(__m128i) < code.size(); at += sizeof(__m128i)) {
+    unsigned found = 0;
+    for (const std::uint8_t second : seconds) found |= matches(at + 1, second);
+    for (found &= matches(at, first); found != 0; found &= found - 1) {
+      places.push_back(at + static_cast<std::size_t>(std::countr_zero(found)));
+    }
+  }
+  for (; at + 1 < code.size(); ++at) {
+    if (code[at] == first && std::ranges::count(seconds, code[at + 1]) > 0) places.push_back(at);
+  }
+  return places;
 }
 
 std::size_t instruction_length(Code code, std::size_t at) {
@@ -313,13 +332,13 @@ bool is_store(const Instruction& decoded) {
 // Random numbers of 16 bits are left as they are: nobody asks for them.
 std::vector<Unrepeatable> find_unrepeatable(Code code) {
   std::vector<Unrepeatable> all;
-  for (const std::uint8_t first : {std::uint8_t{0x0f}, std::uint8_t{0xf3}}) {
-    for (std::size_t at = find_byte(code, first, 0); at < code.size();
-         at = find_byte(code, first, at + 1)) {
-      Unrepeatable found;
-      if (look(code, at, found) && is_meant(code, found)) all.push_back(found);
-    }
-  }
+  const auto add = [&](std::size_t at) {
+    Unrepeatable found;
+    if (look(code, at, found) && is_meant(code, found)) all.push_back(found);
+  };
+  std::ranges::for_each(find_pairs(code, 0x0f, {0x01, 0x31, 0xa2, 0xc7}), add);
+  const std::string_view bytes(reinterpret_cast<const char*>(code.data()), code.size());
+  for (auto at = bytes.find('\xf3'); at < bytes.size(); at = bytes.find('\xf3', at + 1)) add(at);
   std::ranges::sort(all, {}, &Unrepeatable::at);
   // Without its first byte, `rdpid` reads as `rdseed`.
   std::vector<Unrepeatable> apart;

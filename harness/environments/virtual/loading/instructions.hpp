@@ -5,6 +5,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <initializer_list>
 #include <optional>
 #include <span>
 #include <vector>
@@ -13,8 +14,9 @@ namespace faultline::virtual_time {
 
 using Code = std::span<const std::uint8_t>;
 
-// Returns where the byte stands next, from `begin` on; the end of the code: nowhere.
-std::size_t find_byte(Code code, std::uint8_t byte, std::size_t begin);
+// Returns the places where `first` is followed by one of `seconds`, in ascending order.
+std::vector<std::size_t> find_pairs(Code code, std::uint8_t first,
+                                    std::initializer_list<std::uint8_t> seconds);
 
 // The length of the instruction at `at`; 0 if there is none, or the code ends within it.
 std::size_t instruction_length(Code code, std::size_t at);

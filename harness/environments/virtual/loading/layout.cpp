@@ -27,11 +27,29 @@ constexpr std::uint64_t kStackTop = 0x7fff'ffff'f000;
 constexpr std::uint64_t kMappingsTop = 0x7fff'f7ff'f000;
 constexpr std::uint64_t kProgramBase = 0x5500'0000'0000;  // Random places are all above it.
 
+// Returns the words from `at` on, before the first zero among those whose index is a multiple of
+// `stride`. It reads a page at a time, since every program that starts pays for this.
+std::vector<std::uint64_t> words_until_zero(const Tracee& thread, std::uint64_t at,
+                                            std::size_t stride) {
+  std::vector<std::uint64_t> words;
+  for (std::size_t i = 0;; i += stride) {
+    while (i >= words.size()) {
+      const std::size_t known = words.size();
+      const std::uint64_t next = at + known * kWord;
+      words.resize(known + (kPage - next % kPage) / kWord);  // They stay zero if it is gone.
+      thread.read(next, &words[known], (words.size() - known) * kWord);
+    }
+    if (words[i] != 0) continue;
+    words.resize(i);
+    return words;
+  }
+}
+
 // Returns the address of the auxiliary values, which follow the arguments and the environment.
 std::uint64_t auxiliary_address(const Tracee& thread) {
-  std::uint64_t at = thread.regs.rsp + kWord * (2 + thread.value<std::uint64_t>(thread.regs.rsp));
-  while (thread.value<std::uint64_t>(at) != 0) at += kWord;
-  return at + kWord;
+  const std::uint64_t variables =
+      thread.regs.rsp + kWord * (2 + thread.value<std::uint64_t>(thread.regs.rsp));
+  return variables + kWord * (words_until_zero(thread, variables, 1).size() + 1);
 }
 
 // Returns an address below every random one from which the kernel may count mappings down. It is as
@@ -256,10 +274,8 @@ std::vector<Mapping> mappings_of(const Tracee& thread) {
 
 std::map<std::uint64_t, std::uint64_t> auxiliary_values(const Tracee& thread) {
   std::map<std::uint64_t, std::uint64_t> values;
-  for (std::uint64_t at = auxiliary_address(thread); thread.value<std::uint64_t>(at) != AT_NULL;
-       at += 2 * kWord) {
-    values[thread.value<std::uint64_t>(at)] = thread.value<std::uint64_t>(at + kWord);
-  }
+  const std::vector<std::uint64_t> words = words_until_zero(thread, auxiliary_address(thread), 2);
+  for (std::size_t i = 0; i < words.size(); i += 2) values[words[i]] = words[i + 1];
   return values;
 }
 

@@ -25,6 +25,20 @@ namespace {
 using Bytes = std::vector<std::uint8_t>;
 using Kind = Unrepeatable::Kind;
 
+TEST(Instructions, PairsOfBytesAreFoundAtAnyPlaceInCodeOfAnyLength) {
+  Rng rng(1);
+  for (std::size_t size = 0; size < 200; ++size) {
+    Bytes code(size);
+    std::ranges::generate(code, [&rng] { return static_cast<std::uint8_t>(0x7e + rng.below(4)); });
+    std::vector<std::size_t> expected;
+    for (std::size_t at = 0; at + 1 < size; ++at) {
+      if (code[at] == 0x80 && (code[at + 1] == 0x7e || code[at + 1] == 0x80))
+        expected.push_back(at);
+    }
+    EXPECT_EQ(find_pairs(code, 0x80, {0x7e, 0x80}), expected) << size;
+  }
+}
+
 TEST(Instructions, HaveTheLengthThatTheProcessorTakesThemFor) {
   const std::vector<Bytes> instructions = {
       {0x90},                                                        // nop
