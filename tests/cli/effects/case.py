@@ -1,6 +1,6 @@
 """Defines a case of the test of effects, and the helpers that write its steps."""
 from collections import namedtuple
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 
 from observed import LOOK_MS
 
@@ -31,7 +31,12 @@ class Case:
     options: dict = field(default_factory=dict)  # They are under test if there is no step.
     file: dict = field(default_factory=dict)  # further keys of the scenario
     observable: set = field(default_factory=lambda: EVERYWHERE)  # Elsewhere `check` sees nothing.
+    is_portable: bool = False  # No code of an environment matters that other cases leave out.
     is_random: bool = False  # There is no scenario, and `file` has options of the command line.
+
+
+def portable(*cases):
+    return [replace(case, is_portable=True) for case in cases]
 
 
 def step(verb, steps=None, **fields):
@@ -40,7 +45,7 @@ def step(verb, steps=None, **fields):
 
 
 def look(number=0, via="all"):
-    """Returns steps in which the nodes show their state and their links; see probe/node.py."""
+    """Returns steps in which the nodes show their state and their links; see probe/node.c."""
     where = {"key": 1000 + number, "via": via}
     return [Either(step("read", **where), write(1000 + number, **where)), wait(f"{LOOK_MS}ms")]
 

@@ -1,6 +1,6 @@
 """One case for each step, field and fault of scenarios, and for each option of faults."""
 from case import (EVERYWHERE, LOGS, PACKETS, PROGRAMS, STOPS, VIRTUAL, VIRTUAL_TIME, Case, Either,
-                  awaits, ends_with, look, looks, step, wait, write)
+                  awaits, ends_with, look, looks, portable, step, wait, write)
 from message_cases import MESSAGE_CASES
 
 
@@ -297,7 +297,7 @@ def actions():
             return has_failed and run.calls("write") != []
         return Case(step(verb, **fields, expect="any"), check, "expect", works=works,
                     before=[*before, step("kill", nodes=["b", "c"])], after=[write(1, via="a")],
-                    file={"time-limit": 5})
+                    file={"time-limit": 5}, is_portable=verb != "fault")
 
     def goes_on(verb, kind, before=()):
         def check(run):
@@ -345,9 +345,8 @@ def actions():
         may_fail("compact"),
         *(may_fail(verb, nodes="a") for verb in ("defragment", "maintain")),
         may_fail("fault", name="nudge", nodes="a"),
-        goes_on("hand-over", "lead"),
-        goes_on("remove-member", "remove"),
-        goes_on("add-member", "add", removal),
+        *portable(goes_on("hand-over", "lead"), goes_on("remove-member", "remove"),
+                  goes_on("add-member", "add", removal)),
         goes_on("defragment", "defragment"),
     ]
 
@@ -384,5 +383,6 @@ def options():
     ]
 
 
-CASES = [*order_and_clients(), *waits(), *processes(), *network(), *packets(), *clocks_and_disks(),
-         *points("strike"), *points("trap"), *traps(), *actions(), *options(), *MESSAGE_CASES]
+CASES = [*portable(*order_and_clients()), *waits(), *processes(), *network(), *packets(),
+         *clocks_and_disks(), *points("strike"), *points("trap"), *traps(), *actions(), *options(),
+         *MESSAGE_CASES]

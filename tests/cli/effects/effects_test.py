@@ -4,10 +4,14 @@ The tables of steps, fields, faults, options and environments come from the prog
 needs a case. Every case runs in every environment. Where runs repeat exactly, it also runs without
 its step, and without each of the fields that it tests, to show that its check can fail.
 
+Only a long run (see effort.py) tries the portable cases over SSH and in containers, and repeats
+in virtual time those weakened cases whose checks have failed in the simulator already.
+
 usage: effects_test.py [TEST] PROGRAM
 """
 import json
 import os
+import queue
 import re
 import shutil
 import subprocess
@@ -21,14 +25,17 @@ from pathlib import Path
 from case import EVERYWHERE, PACKETS, Either, step
 from cases import CASES
 from observed import FIRST_KEY, ProbedRun, SimulatedRun
-from probe_containers import probe_containers
+from probe_containers import ProbeContainers
 from random_cases import RANDOM_CASES
 
 HERE = Path(__file__).resolve().parent
 sys.path.append(str(HERE.parent))
 from containers_test import NEEDED, PROGRAM, Daemon, import_program  # noqa: E402
+from effort import IS_LONG_RUN  # noqa: E402
+from machine import has_environment  # noqa: E402
 
 FLEET = HERE.parents[1] / "harness/environments/ssh/fleet.sh"
+SSH_JOBS = 3
 UNKNOWN, REFUSED, FAILED = 2, 254, 255
 FIRST_WRITE = step("write", value=50, key=FIRST_KEY)
 NAMES = step("name", a="leader", b=Either("follower", "n2"), c=Either("follower", "n3"))
@@ -65,36 +72,36 @@ def scenario_of(case):
 
 def command_of(case, environment, folder):
     command = [PROGRAM, "test", "--env", environment, "--results", folder / "results"]
-    command += ["--trace"] if environment == "sim" else ["--target", HERE / "probe"]
+    command += ["--trace"] if environment == "sim" else ["--target", Effects.probe]
     if case.is_random:
         for name, value in (case.file | case.options).items():
             command += [f"--{name}", str(resolved(value, environment))]
     else:
         (folder / "case.yaml").write_text(json.dumps(resolved(scenario_of(case), environment)))
         command += ["--scenario", folder / "case.yaml"]
-    if environment != "ssh":
-        return command
-    machines = '"$@" --nodes-file $FLEET/nodes --ssh-key $FLEET/id --ssh-known-hosts $FLEET/known'
-    return [FLEET, "3", "sh", "-c", machines, "-", *command]
+    return command
 
 
-def run_in_containers(command, is_supported):
-    if not is_supported:  # A refusal needs no new containers, which take seconds to start.
-        ended = Effects.daemon.run(*command, "--containers", Effects.spare, check=False)
-        if ended.returncode in (REFUSED, FAILED):
-            return ended
-    with probe_containers(Effects.daemon) as names:
-        return Effects.daemon.run(*command, "--containers", names, check=False)
+def run_over_ssh(command, **options):
+    """Borrows three machines of the fleet, within which this test runs."""
+    fleet, machines = Path(os.environ["FLEET"]), Effects.machines.get()
+    try:
+        return subprocess.run([*command, "--nodes-file", machines, "--ssh-key", fleet / "id",
+                               "--ssh-known-hosts", fleet / "known"], **options)
+    finally:
+        Effects.machines.put(machines)
 
 
 def observe(case, environment, folder):
     """Returns the output, and the run unless it was refused."""
     command = command_of(case, environment, folder)
-    if environment != "containers":
-        ended = subprocess.run(command, capture_output=True, text=True,
-                               env=os.environ | {"XDG_CACHE_HOME": str(folder)})
+    if environment == "containers":
+        ended = Effects.daemon.run(*command, "--containers", Effects.containers.names, check=False)
+        Effects.containers.reset()
     else:
-        ended = run_in_containers(command, "containers" in case.works)
+        run = run_over_ssh if environment == "ssh" else subprocess.run
+        ended = run(command, capture_output=True, text=True,
+                    env=os.environ | {"XDG_CACHE_HOME": str(folder)})
     code, said = ended.returncode, ended.stdout + ended.stderr
     # Only the machines can say that they lack netem, and then the run ends before it begins.
     if code == REFUSED or (code == FAILED and environment not in PACKETS):
@@ -143,6 +150,14 @@ def weakened(case):
     return [replace(case, step=other) for other in [{}, *fewer]]
 
 
+def controls_of(cases):
+    return [(case, control) for case in selected(cases) for control in weakened(case)]
+
+
+def fails_in_simulator(case):
+    return "sim" in case.works & case.observable and not try_case(case, "sim")[1]
+
+
 class Tables(unittest.TestCase):
     maxDiff = None
 
@@ -178,13 +193,24 @@ class Tables(unittest.TestCase):
 
 
 class Effects(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        folder = tempfile.TemporaryDirectory()
+        cls.addClassCleanup(folder.cleanup)
+        cls.probe = Path(folder.name, "probe")
+        cls.probe.mkdir()
+        shutil.copy(HERE / "probe/target.json", cls.probe)
+        subprocess.run(["cc", "-w", "-pthread", HERE / "probe/node.c", "-o", cls.probe / "node"],
+                       check=True)
+
     def need(self, environment):
-        said = subprocess.run([PROGRAM, "doctor"], capture_output=True, text=True).stdout
-        if f"{environment}: yes" not in said:
+        if not has_environment(PROGRAM, environment):
             self.skipTest(f"this machine has no --env {environment}")
 
     def check_effects(self, environment, jobs):
         cases = selected(case for case in CASES + RANDOM_CASES if environment in case.observable)
+        if environment in ("ssh", "containers") and not IS_LONG_RUN:
+            cases = [case for case in cases if not case.is_portable]
         for case, (code, is_seen, said) in zip(cases, try_all(environment, cases, jobs)):
             if code in (REFUSED, UNKNOWN) and environment not in case.works:
                 continue
@@ -192,8 +218,7 @@ class Effects(unittest.TestCase):
                 self.assertTrue(is_seen, said)
                 self.assertIn(code, (0, 1) if case.code is None else (case.code,), said)
 
-    def check_controls(self, environment, cases):
-        controls = [(case, control) for case in selected(cases) for control in weakened(case)]
+    def check_controls(self, environment, controls):
         outcomes = try_all(environment, [control for _, control in controls], 2)
         for (whole, case), (_, is_seen, said) in zip(controls, outcomes):
             with self.subTest(name_of(whole), weakened=case.step):
@@ -201,14 +226,15 @@ class Effects(unittest.TestCase):
 
     def test_sim(self):
         self.check_effects("sim", 2)
-        self.check_controls("sim", [case for case in CASES + RANDOM_CASES
-                                    if "virtual" not in case.works])
+        self.check_controls("sim", controls_of(case for case in CASES + RANDOM_CASES
+                                               if "virtual" not in case.works))
 
     def test_virtual(self):
         self.need("virtual")
         self.check_effects("virtual", 2)
-        self.check_controls("virtual", [case for case in CASES + RANDOM_CASES
-                                        if "virtual" in case.works])
+        controls = controls_of(case for case in CASES + RANDOM_CASES if "virtual" in case.works)
+        self.check_controls("virtual", [(case, control) for case, control in controls
+                                        if IS_LONG_RUN or not fails_in_simulator(control)])
 
     def test_local(self):
         self.need("local")
@@ -218,7 +244,17 @@ class Effects(unittest.TestCase):
         path = os.environ["PATH"] + ":/usr/sbin"
         if os.geteuid() != 0 or not all(shutil.which(name, path=path) for name in ("sshd", "nft")):
             self.skipTest("needs root, openssh-server, iproute2 and nftables")
-        self.check_effects("ssh", 4)
+        if "FLEET" not in os.environ:
+            again = [sys.executable, "-B", __file__, "Effects.test_ssh", PROGRAM]
+            self.assertEqual(subprocess.run([FLEET, str(3 * SSH_JOBS), *again]).returncode, 0)
+            return
+        fleet = Path(os.environ["FLEET"])
+        machines = (fleet / "nodes").read_text().splitlines(keepends=True)
+        Effects.machines = queue.SimpleQueue()
+        for job in range(SSH_JOBS):
+            (fleet / f"nodes-{job}").write_text("".join(machines[job::SSH_JOBS]))
+            Effects.machines.put(fleet / f"nodes-{job}")
+        self.check_effects("ssh", SSH_JOBS)
 
     def test_containers(self):
         if os.geteuid() != 0 or not all(map(shutil.which, NEEDED)):
@@ -228,9 +264,8 @@ class Effects(unittest.TestCase):
         if not daemon.is_up():
             self.skipTest("dockerd does not run here")
         import_program(daemon, "true")
-        with probe_containers(daemon) as Effects.spare:
-            # Docker 20.10 can deadlock if networks and containers come and go at the same time.
-            self.check_effects("containers", 1)
+        Effects.containers = ProbeContainers(daemon, self.probe)
+        self.check_effects("containers", 1)
 
 
 if __name__ == "__main__":

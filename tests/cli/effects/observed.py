@@ -24,7 +24,9 @@ class Run:
         self.node = dict(named) or {"a": "n1", "b": "n2", "c": "n3"}
 
     def log(self, name):
-        return (self.folder / f"{self.node[name]}.log").read_text(errors="replace")
+        """A container's log also has the earlier cases, each of which has ended with a reset."""
+        text = (self.folder / f"{self.node[name]}.log").read_text(errors="replace")
+        return text.rpartition('{"event": "reset"')[2]
 
     def lives(self):
         """Returns how often a, b and c were started, as in [1, 2, 1]."""

@@ -1,28 +1,25 @@
 """Runs the probe's nodes in containers, on a Docker daemon of the test's own."""
-import contextlib
-import itertools
-from pathlib import Path
 
-PROBE = Path(__file__).resolve().parent / "probe"
-NUMBERS = itertools.count(1)
+SUBNET = "10.97.1"
+NAMES = ["probe-n1", "probe-n2", "probe-n3"]
+ADDRESSES = [f"{SUBNET}.{host}" for host in (11, 12, 13)]
 
 
-@contextlib.contextmanager
-def probe_containers(daemon):
-    """Yields the names of three new containers. They take Python from the machine."""
-    number = next(NUMBERS)
-    network, subnet = f"probe{number}", f"10.97.{number}"
-    addresses = [f"{subnet}.{host}" for host in (11, 12, 13)]
-    names = [f"{network}-n{node}" for node in (1, 2, 3)]
-    mounts = [f"--volume={path}:{path}:ro" for path in ("/usr", "/lib", "/lib64", PROBE)]
-    daemon.docker("network", "create", f"--subnet={subnet}.0/24", network)
-    try:
-        for name, address in zip(names, addresses):
-            daemon.docker("run", "--detach", f"--name={name}", f"--network={network}",
-                          f"--ip={address}", "--workdir=/data", *mounts, "true:test",
-                          "/usr/bin/python3", "-IS", PROBE / "node.py", name[-2:],
-                          ",".join(addresses))
-        yield ",".join(names)
-    finally:
-        daemon.run("docker", "rm", "--force", *names, check=False)
-        daemon.docker("network", "rm", network)
+class ProbeContainers:
+    """Three containers that all cases share, since new ones take seconds. They use the machine's
+    libraries, and end with the daemon."""
+
+    names = ",".join(NAMES)
+
+    def __init__(self, daemon, probe):
+        self.daemon, self.node = daemon, probe / "node"
+        mounts = [f"--volume={path}:{path}:ro" for path in ("/usr", "/lib", "/lib64", probe)]
+        daemon.docker("network", "create", f"--subnet={SUBNET}.0/24", "probe")
+        for name, address in zip(NAMES, ADDRESSES):
+            daemon.docker("run", "--detach", f"--name={name}", "--network=probe", f"--ip={address}",
+                          "--workdir=/data", *mounts, "true:test", self.node, name[-2:],
+                          ",".join(ADDRESSES))
+
+    def reset(self):
+        """Lets the nodes start again without data. It fails if a run has left one down."""
+        self.daemon.run(self.node, "admin", ",".join(ADDRESSES), "reset/all")
