@@ -10,16 +10,42 @@ def blocks(page, language):
     return [code for name, code in FENCE.findall(page.read_text()) if name == language]
 
 
+def commands_in_block(block):
+    if block.startswith("$ "):
+        for text in re.split(r"^\$ ", block, flags=re.MULTILINE)[1:]:
+            command, *lines = text.splitlines()
+            yield command, [line for line in lines if line.strip() not in ("", "...")]
+    else:
+        for command in re.findall(r"^(?:\./)?faultline .*", block, re.MULTILINE):
+            yield command, []
+
+
 def commands(page):
-    """Each command of the page, with the lines that it is to print."""
+    """Each command of the page's plain blocks, with the lines that it is to print."""
     for block in blocks(page, ""):
-        if block.startswith("$ "):
-            for text in re.split(r"^\$ ", block, flags=re.MULTILINE)[1:]:
-                command, *lines = text.splitlines()
-                yield command, [line for line in lines if line.strip() not in ("", "...")]
-        else:
-            for command in re.findall(r"^(?:\./)?faultline .*", block, re.MULTILINE):
-                yield command, []
+        yield from commands_in_block(block)
+
+
+def commands_in_prose(text):
+    yield from re.findall(r"`((?:\./)?faultline [^`]*[^`.])`", text)
+    # A last column with a heading such as `faultline test ...` has the ends of commands.
+    for start, rows in re.findall(r"\| `([^`]+) \.\.\.` \|\n((?:\|.*\n)+)", text):
+        yield from (f"{start} {end}" for end in re.findall(r"\| `([^`]+)` \|$", rows, re.MULTILINE))
+
+
+def all_commands(page):
+    """Like `commands`, but with those of scripts, workflows and prose, in the page's order."""
+    parts = [*FENCE.split(page.read_text()), "", ""]
+    found = []
+    for prose, language, block in zip(parts[::3], parts[1::3], parts[2::3]):
+        found += [(command, []) for command in commands_in_prose(prose)]
+        if language == "":
+            found += commands_in_block(block)
+        elif language == "sh":
+            found += [(line.split("  #")[0].strip(), []) for line in block.splitlines()]
+        elif language == "yaml":
+            found += [(f"faultline {words}", []) for words in re.findall(r" args: (.*)", block)]
+    return [(command.removeprefix("./"), lines) for command, lines in found]
 
 
 def anchors(page):

@@ -2,9 +2,10 @@
 commands are run as a new user would and print what the page says.
 
 Of tests with a seed, a line of a page is compared up to its first number or op: what follows
-depends on chance, or on what a seed means. "..." stands for any lines. Only the tutorial and the
-READMEs of its examples start clusters of real programs; elsewhere such commands have their options
-checked. Long searches get fewer seeds; a test in real time that finds no bug is repeated.
+depends on chance, or on what a seed means. "..." stands for any lines. The tutorial and the READMEs
+of its examples start clusters of real programs, and so does guides_test.py for the other guides.
+In the reference, such commands have their options checked.
+Long searches get fewer seeds; a test in real time that finds no bug is repeated.
 The tutorial's lines are compared whole, apart from their numbers, so it names the right failures.
 
 usage: manual_test.py [TEST] PROGRAM
@@ -20,6 +21,7 @@ import tempfile
 import unittest
 from pathlib import Path
 
+from machine import has_environment
 from manual_pages import FENCE, ROOT, anchors, blocks, commands, files_of_the_house, links_in
 
 DOCS = ROOT / "docs"
@@ -64,7 +66,7 @@ class Manual(unittest.TestCase):
             self.skipTest("go is not installed")
 
     def skip_without_environment(self, name):
-        if f"  {name}: yes" not in self.shell("faultline doctor").stdout:
+        if not has_environment(PROGRAM, name):
             self.skipTest(f"this machine has no --env {name}")
 
     def assert_prints(self, lines, output, exactly=False):
@@ -74,6 +76,11 @@ class Manual(unittest.TestCase):
             if exactly or certain != last:  # chance decides, too, how many processes are drawn
                 self.assertTrue(any(p.startswith(certain) for p in printed), f"{line}\n{output}")
             last = certain
+
+    def assert_prints_whole(self, lines, output):
+        printed = iter(output.splitlines())
+        for line in lines:
+            self.assertTrue(any(map(shape_of(line).fullmatch, printed)), f"{line}\n{output}")
 
 
 def shape_of(line):
@@ -220,7 +227,7 @@ class Commands(Manual):
 
     def test_commands_do_what_the_pages_say(self):
         for page in PAGES:
-            if page.name == "tutorial.md":
+            if page.parent in (ROOT, DOCS):  # guides_test.py runs those.
                 continue
             with tempfile.TemporaryDirectory() as folder:
                 os.chdir(folder)
@@ -314,11 +321,6 @@ steps:
       - read: {key: 1}
   - write: {value: 2, via: old}
 """
-
-    def assert_prints_whole(self, lines, output):
-        printed = iter(output.splitlines())
-        for line in lines:
-            self.assertTrue(any(map(shape_of(line).fullmatch, printed)), f"{line}\n{output}")
 
     def follow(self, page, compare):
         """Runs the page's commands as they stand. Returns the list of verdicts of each command."""
