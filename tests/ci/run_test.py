@@ -10,12 +10,12 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[2]
 STAND_IN = '#!/bin/sh\nstep="$0${1:+ $*}"\necho "$step" >>steps\n[ "$step" != "$FAILING" ]\n'
 QUICK_LINT = "./faultline lint --quick"
-TESTS = ["./faultline selftest", "./faultline selftest --all -LE ^(core|slow)$",
-         "./faultline selftest --sanitized", "./faultline selftest -L ^slow$"]
+TESTS = ["./faultline selftest", "./faultline selftest --all -LE ^core$",
+         "./faultline selftest --sanitized"]
 
 
 class RunTest(unittest.TestCase):
-    def steps(self, failing="", seconds=""):
+    def steps(self, failing=""):
         """Asserts that the job fails if and only if a step does, and returns all its steps."""
         with tempfile.TemporaryDirectory(ignore_cleanup_errors=True) as name:
             root = Path(name)
@@ -28,8 +28,7 @@ class RunTest(unittest.TestCase):
             # The real `nice` and `setsid` would starve the stand-ins on a busy machine.
             (root / "setsid").write_text('#!/bin/sh\nshift 4\nexec "$@"\n')
             (root / "setsid").chmod(0o755)
-            variables = {"CI": "true", "FAILING": failing, "PATH": f"{root}:{os.environ['PATH']}",
-                         "FAULTLINE_CI_SECONDS": seconds}
+            variables = {"CI": "true", "FAILING": failing, "PATH": f"{root}:{os.environ['PATH']}"}
             ended = subprocess.run([root / ".ci/run"], env=variables, capture_output=True)
             self.assertEqual(ended.returncode, 1 if failing else 0, ended)
             return (root / "steps").read_text().splitlines()
@@ -46,6 +45,3 @@ class RunTest(unittest.TestCase):
                         ".ci/skips build/tests.log"):
             with self.subTest(failing):
                 self.assertEqual([step for step in self.steps(failing) if step in TESTS], TESTS)
-
-    def test_only_the_slow_tests_are_left_out_when_time_is_short(self):
-        self.assertEqual([step for step in self.steps(seconds="0") if step in TESTS], TESTS[:-1])
