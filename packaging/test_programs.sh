@@ -7,15 +7,13 @@ developer_packages="ccache git clang-format clang-tidy shellcheck flake8 mypy"
 # The core tests need none of these.
 test_packages="python3-jsonschema python3-yaml python3-selenium chromium chromium-driver \
 openssh-client nftables iptables iproute2 procps sudo musl-tools unzip libarchive-tools curl \
-fish ksh tcsh zsh groff-base $developer_packages"
+python3-pip python3-venv fish ksh tcsh zsh groff-base $developer_packages"
 
 # Prints the packages of those programs that the machine may have from elsewhere, and has not.
 absent_tools() {
   for pair in busybox:busybox cargo:cargo javac:default-jdk-headless node:nodejs go:golang-go; do
     command -v "${pair%:*}" >/dev/null || echo "${pair#*:}"
   done
-  python3 -c 'import ensurepip' 2>/dev/null || echo python3-venv
-  python3 -c 'import pip' 2>/dev/null || echo python3-pip
 }
 
 install_developer_packages() {
@@ -73,6 +71,14 @@ prepare_fidelity() {
   install_optional python3 $(command -v go >/dev/null || echo golang-go) || say "$obstacle"
   version=$(/usr/bin/python3 -c 'import sys; print("%d.%d" % sys.version_info[:2])') || return 0
   install_optional "libpython$version-testsuite" || say "$obstacle"
+}
+
+# `selftest --releases` builds releases with Go, Maven and pip. Their targets name other packages.
+prepare_releases() {
+  : >"$log"
+  install_optional python3 python3-venv ca-certificates \
+    $(command -v go >/dev/null || echo golang-go) $(command -v mvn >/dev/null || echo maven) ||
+    die 254 "$obstacle"
 }
 
 # `selftest --arm64` installs a cross compiler. The libraries for arm64 are only unpacked, so the

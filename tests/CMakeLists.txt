@@ -42,7 +42,7 @@ set(core_timeout 3600)
 add_custom_target(core_tests)
 add_dependencies(core_tests faultline)
 
-# faultline_test(name [CORE] [HOT] LABEL unit|property|golden|integration|slow SOURCES... LINK...):
+# faultline_test(name [CORE] [HOT] LABEL unit|property|golden|integration SOURCES... LINK...):
 # one program per folder of tests, one ctest entry per test case, each with a time limit; those that
 # may take longest begin first. Sources are compiled together; one that shares names with others has
 # a namespace named after it. Most tests take longer to compile than to run, so only property tests
@@ -92,9 +92,15 @@ function(faultline_test name)
     PROPERTIES ${properties} TIMEOUT ${limit} COST ${cost})
 endfunction()
 
+# The tests prefer the system's Python. Debian's packages are for that one, and it starts ten times
+# as fast as a shim of pyenv. The presets put the folder of this link at the front of PATH.
+find_program(FAULTLINE_PYTHON NAMES python3 HINTS /usr/bin REQUIRED)
+set(python ${FAULTLINE_PYTHON})
+file(MAKE_DIRECTORY ${CMAKE_CURRENT_BINARY_DIR}/python)
+file(CREATE_LINK ${python} ${CMAKE_CURRENT_BINARY_DIR}/python/python3 SYMBOLIC)
+
 # python_test(name ARGUMENTS...): a test that Python runs in the current source folder. unittest
 # needs -v to say why it skips something.
-find_program(python NAMES python3 REQUIRED)
 function(python_test name)
   add_test(NAME ${name} COMMAND ${python} -B ${ARGN} WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
 endfunction()
@@ -108,6 +114,7 @@ endfunction()
 add_subdirectory(harness)
 add_subdirectory(bench)
 add_subdirectory(browser)
+add_subdirectory(changed)
 add_subdirectory(checkers)
 add_subdirectory(ci)
 add_subdirectory(cli)

@@ -83,14 +83,8 @@ endforeach()
 python_test(scenarios scenarios_test.py -v Simulated Programs $<TARGET_FILE:faultline>)
 set_tests_properties(scenarios PROPERTIES LABELS "integration;core" TIMEOUT ${core_timeout}
                      COST 300)
-# Debian's packages are there only for Debian's own Python.
-block()
-  if(EXISTS /usr/bin/python3)
-    set(python /usr/bin/python3)
-  endif()
-  python_test(scenario_schema scenarios_test.py -v Schema $<TARGET_FILE:faultline>)
-  python_test(jobs jobs_test.py -v $<TARGET_FILE:faultline>)
-endblock()
+python_test(scenario_schema scenarios_test.py -v Schema $<TARGET_FILE:faultline>)
+python_test(jobs jobs_test.py -v $<TARGET_FILE:faultline>)
 set_tests_properties(scenario_schema PROPERTIES LABELS integration TIMEOUT 120)
 set_tests_properties(jobs PROPERTIES LABELS integration TIMEOUT 600 COST 20)
 
@@ -106,6 +100,10 @@ endforeach()
 # README.md and docs/: links, options and commands; and the tutorial, which starts real processes.
 python_test(manual manual_test.py -v Links Commands Recording $<TARGET_FILE:faultline>)
 python_test(tutorial manual_test.py -v Tutorial Examples Maelstrom $<TARGET_FILE:faultline>)
+python_test(readme guides_test.py -v Guides.test_readme $<TARGET_FILE:faultline>)
+python_test(guides guides_test.py -v Tables Guides.test_guides Guides.test_scenarios_of_the_guides
+  $<TARGET_FILE:faultline>)
+set_tests_properties(readme guides PROPERTIES LABELS integration TIMEOUT 1800 COST 300)
 python_test(cluster_folder cluster_folder_test.py -v $<TARGET_FILE:faultline>)
 set_tests_properties(cluster_folder PROPERTIES LABELS integration TIMEOUT 600 COST 100)
 # A verdict on a file accounts for all of its fields, results and outcomes.
@@ -229,8 +227,3 @@ set_tests_properties(tutorial PROPERTIES LABELS integration TIMEOUT 2400 COST 90
 # These programs of Python end with 0 when they skip their tests.
 set_tests_properties(containers container_upgrades tutorial
   PROPERTIES SKIP_REGULAR_EXPRESSION "OK \\(skipped=")
-
-# These take longest, and quicker tests touch the same parts. CI runs them if it has the time.
-set_property(TEST compose compose_applications default_faults effects_containers effects_ssh
-  effects_virtual faults holds lean nightly programs sdk search shards shrink_programs sim_points
-  spinning sweep_omissions threads APPEND PROPERTY LABELS slow)

@@ -118,6 +118,11 @@ expect_selftest 1 'benchmarks core other' 8 --all
 expect_selftest 1 'benchmarks core other' 7 -LE '^core$' --all
 ./faultline selftest -R partly >out 2>&1 || fail "selftest: $(cat out)"
 [ "$(tail -n 1 out)" = '  skipped partly: a part' ] || fail "it did not list a skip: $(cat out)"
+# --changed passes on the numbers of the chosen tests, or ends if there is no choice.
+mkdir tests/changed
+echo 'import sys; print({"--changed": "0,0,0,6,8"}[sys.argv[2]])' >tests/changed/changed.py
+expect_selftest 0 'core other' 2 --changed
+expect_selftest 254 'core other' '' --changed=nowhere
 ./faultline selftest -N >out 2>&1 || fail "selftest -N: $(cat out)"
 
 if [ "$(uname -m)" = x86_64 ] && command -v dpkg-query >/dev/null; then

@@ -16,6 +16,6 @@ faultline_test(serve_test LABEL unit SOURCES
   LINK faultline_serve ZLIB::ZLIB)
 
 # Gigabytes, which compress well.
-faultline_test(serve_zip64_test LABEL slow TIMEOUT 900 SOURCES
+faultline_test(serve_zip64_test LABEL integration TIMEOUT 300 SOURCES
   zip64_test.cpp
   LINK faultline_serve)
