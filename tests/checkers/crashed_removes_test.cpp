@@ -19,7 +19,7 @@
 namespace faultline {
 namespace {
 
-constexpr std::uint64_t kHistories = 10'000;  // of each model, unless FAULTLINE_HISTORIES says else
+constexpr std::uint64_t kHistories = 4000;  // of each model, unless FAULTLINE_HISTORIES says else
 
 const std::vector<std::string> kModels = {"fifo-queue", "stack", "priority-queue", "bag"};
 

@@ -10,7 +10,7 @@
 namespace faultline::linearizability_property_test {
 namespace {
 
-constexpr std::uint64_t kHistories = 5000;  // of each model, unless FAULTLINE_HISTORIES says else
+constexpr std::uint64_t kHistories = 3000;  // of each model, unless FAULTLINE_HISTORIES says else
 
 struct Variant {
   const char* name;

@@ -16,6 +16,7 @@
 #include "tests/checkers/checked.hpp"
 #include "tests/checkers/history_builder.hpp"
 #include "tests/checkers/naive_sessions.hpp"
+#include "tests/effort.hpp"
 
 namespace faultline::lock_test {
 namespace {
@@ -266,7 +267,7 @@ TEST(Lock, AcceptsWhatAnyKindOfLockAllowsAndNothingElse) {
   std::array<int, 3> alone{};  // by kind: that no other allows
   int invalid = 0;
   int valid = 0;
-  for (int i = 0; i < 3000; ++i) {
+  for (int i = 0; i < scaled(3000); ++i) {
     WorkingLock lock{static_cast<LockKind>(i % 3)};
     const bool works = i % 2 == 0;
     const int ops = works ? 10 : 3 + static_cast<int>(rng.below(6));
@@ -290,10 +291,10 @@ TEST(Lock, AcceptsWhatAnyKindOfLockAllowsAndNothingElse) {
     ASSERT_EQ(report.verdict, allowing.empty() ? Verdict::invalid : Verdict::valid)
         << i << report.text;
   }
-  EXPECT_GT(invalid, 300);
-  EXPECT_GT(valid, 300);
-  EXPECT_GT(alone[1], 10) << "reentrant";
-  EXPECT_GT(alone[2], 10) << "idempotent";
+  EXPECT_GT(invalid, scaled(300));
+  EXPECT_GT(valid, scaled(300));
+  EXPECT_GT(alone[1], scaled(10)) << "reentrant";
+  EXPECT_GT(alone[2], scaled(10)) << "idempotent";
 }
 
 TEST(FencedLock, TokensGrowWithEveryGrant) {

@@ -8,6 +8,7 @@
 #include "tests/checkers/checked.hpp"
 #include "tests/checkers/history_builder.hpp"
 #include "tests/checkers/naive_sessions.hpp"
+#include "tests/effort.hpp"
 
 namespace faultline::long_fork_test {
 namespace {
@@ -115,7 +116,7 @@ TEST(LongFork, AgreesWithTheDefinition) {
   Rng rng(35);
   int invalid = 0;
   int valid = 0;
-  for (int i = 0; i < 4000; ++i) {
+  for (int i = 0; i < scaled(4000); ++i) {
     HistoryBuilder history;
     for (int key = 0; key < 4; ++key) history.done(0, "txn", writing(key));
     const int reads = 2 + static_cast<int>(rng.below(3));
@@ -134,8 +135,8 @@ TEST(LongFork, AgreesWithTheDefinition) {
     ASSERT_EQ(report.verdict, holds ? Verdict::valid : Verdict::invalid) << i << report.text;
     if (!holds) expect_proven(history, report);
   }
-  EXPECT_GT(invalid, 400);
-  EXPECT_GT(valid, 400);
+  EXPECT_GT(invalid, scaled(400));
+  EXPECT_GT(valid, scaled(400));
 }
 
 TEST(LongFork, JudgesWithoutEvidenceIfAClientAddsSomethingThatIsNoRevision) {

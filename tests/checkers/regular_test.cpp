@@ -8,6 +8,7 @@
 #include "tests/checkers/checked.hpp"
 #include "tests/checkers/history_builder.hpp"
 #include "tests/checkers/naive_promises.hpp"
+#include "tests/effort.hpp"
 
 namespace faultline::regular_test {
 namespace {
@@ -83,8 +84,8 @@ TEST(Regular, WithoutAReadNothingIsKnown) {
 TEST(Regular, AgreesWithTheDefinition) {
   Rng rng(20);
   int invalid = 0;
-  constexpr int kHistories = 3000;
-  for (int i = 0; i < kHistories; ++i) {
+  const int histories = scaled(3000);
+  for (int i = 0; i < histories; ++i) {
     const History history = random_reads_and_writes(9, false, rng);
     const bool regular = naively_regular(history);
     invalid += regular ? 0 : 1;
@@ -95,8 +96,8 @@ TEST(Regular, AgreesWithTheDefinition) {
         Verdict::valid;
     ASSERT_TRUE(regular || !linearizable) << "an atomic register is a regular one";
   }
-  EXPECT_GT(invalid, kHistories / 10);
-  EXPECT_LT(invalid, kHistories * 9 / 10);
+  EXPECT_GT(invalid, histories / 10);
+  EXPECT_LT(invalid, histories * 9 / 10);
 }
 
 }  // namespace

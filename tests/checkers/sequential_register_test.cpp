@@ -10,6 +10,7 @@
 #include "tests/checkers/history_builder.hpp"
 #include "tests/checkers/naive_promises.hpp"
 #include "tests/checkers/naive_sessions.hpp"
+#include "tests/effort.hpp"
 
 namespace faultline::sequential_register_test {
 namespace {
@@ -70,8 +71,8 @@ TEST(SequentialRegister, AgreesWithTheDefinition) {
   const auto linearizable = make_linearizable(*find_model("register"), Value());
   Rng rng(36);
   int invalid = 0;
-  constexpr int kHistories = 5000;
-  for (int i = 0; i < kHistories; ++i) {
+  const int histories = scaled(5000);
+  for (int i = 0; i < histories; ++i) {
     const History history = random_reads_and_writes(5 + static_cast<int>(rng.below(6)), false, rng);
     const bool holds = naively_coherent(history);
     invalid += holds ? 0 : 1;
@@ -84,8 +85,8 @@ TEST(SequentialRegister, AgreesWithTheDefinition) {
       ASSERT_EQ(linearizable->check(history).verdict, Verdict::invalid) << i;
     }
   }
-  EXPECT_GT(invalid, kHistories / 10);
-  EXPECT_LT(invalid, kHistories * 9 / 10);
+  EXPECT_GT(invalid, histories / 10);
+  EXPECT_LT(invalid, histories * 9 / 10);
 }
 
 }  // namespace

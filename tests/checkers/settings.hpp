@@ -9,6 +9,7 @@
 
 #include "checkers/models/models.hpp"
 #include "harness/core/op.hpp"
+#include "tests/effort.hpp"
 
 namespace faultline {
 
@@ -24,7 +25,7 @@ inline std::uint64_t seed() {
 
 // FAULTLINE_HISTORIES=n looks at more, or fewer, of each model.
 inline std::uint64_t histories_per_model(std::uint64_t otherwise) {
-  return setting("FAULTLINE_HISTORIES", otherwise);
+  return setting("FAULTLINE_HISTORIES", scaled(otherwise));
 }
 
 // Every model there is: one that the slow truth does not know fails.

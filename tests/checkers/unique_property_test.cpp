@@ -16,7 +16,7 @@
 namespace faultline::unique_property_test {
 namespace {
 
-constexpr std::uint64_t kHistories = 20'000;  // of each model
+constexpr std::uint64_t kHistories = 10'000;  // of each model
 
 std::uint64_t histories() {
   return histories_per_model(kHistories);

@@ -10,6 +10,7 @@
 #include "checkers/watch.hpp"
 #include "harness/core/rng.hpp"
 #include "tests/checkers/checked.hpp"
+#include "tests/effort.hpp"
 
 namespace faultline::watch_property_test {
 namespace {
@@ -229,7 +230,7 @@ class SmallRun {
 TEST(WatchChecker, AgreesWithBruteForce) {
   int valid = 0;
   int invalid = 0;
-  for (std::uint64_t seed = 1; seed <= 6000; ++seed) {
+  for (std::uint64_t seed = 1; seed <= scaled(6000U); ++seed) {
     SmallRun run(seed);
     History history = run.record();
     if (seed % 2 == 0) run.spoil(history);
@@ -247,8 +248,8 @@ TEST(WatchChecker, AgreesWithBruteForce) {
         << report.text;
     (explained ? valid : invalid) += 1;
   }
-  EXPECT_GT(valid, 3000);
-  EXPECT_GT(invalid, 500);
+  EXPECT_GT(valid, scaled(3000));
+  EXPECT_GT(invalid, scaled(500));
 }
 
 }  // namespace

@@ -60,7 +60,7 @@ class Api(ScratchTarget):
         return (self.here / "results/latest" / name).read_text()
 
     def test_a_bug_is_found_replayed_and_shrunk_to_one_call(self):
-        said = self.run_program("test api-leaders --target tickets", 1).stdout
+        said = self.play("- writes: 6\n- compare: leaders", "--target tickets", 1)
         self.assertRegex(said, r"INVALID: findTickets .* /ids was .* after a change of the leader")
         history = self.latest("history.jsonl")
         self.run_program("replay", 1)
@@ -68,7 +68,7 @@ class Api(ScratchTarget):
         self.run_program("shrink --test bug.yaml", 1)
         steps = re.findall(r"^  - (.*)", (self.here / "bug.yaml").read_text(), re.M)
         self.assertEqual(steps, ["call: openTicket", "compare: leaders"])
-        self.run_program("test bug.yaml", 1)
+        self.run_program("test bug.yaml --jobs 1", 1)
         shutil.rmtree(self.here / "tickets")
         self.assertIn("INVALID: findTickets", self.run_program("analyze", 1).stdout)
 

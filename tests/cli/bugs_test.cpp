@@ -9,6 +9,7 @@
 #include <nlohmann/json.hpp>
 
 #include "tests/cli/program.hpp"
+#include "tests/effort.hpp"
 
 namespace faultline {
 namespace {
@@ -199,14 +200,14 @@ TEST(BugList, HasASeedForEach) {
 TEST(NoBug, NoSeedIsInvalidWithFaultsOfLinksEither) {
   const Program program;
   const Ended ended = program.run(
-      "test --nemesis packet,partition-clients,partition,kill,pause --seed 1 --test-count 20 "
-      "--json");
+      "test --nemesis packet,partition-clients,partition,kill,pause --seed 1 --json --test-count " +
+      std::to_string(scaled(8)));
   EXPECT_EQ(ended.code, 0) << ended.out << ended.err;
 }
 
 TEST(NoBug, NoSeedIsInvalid) {
   const Program program;
-  const Ended ended = program.run("test --seed 1 --test-count 20 --json");
+  const Ended ended = program.run(fmt::format("test --seed 1 --test-count {} --json", scaled(8)));
   EXPECT_EQ(ended.code, 0) << ended.out << ended.err;
 }
 

@@ -78,7 +78,7 @@ class Shop(WithImages):
                                     code)
 
     def test_a_lost_update_is_found_shrunk_and_explained(self):
-        self.shop("--nemesis pause --test-count 5", 1)
+        self.shop("--nemesis pause --test-count 20 --jobs 1", 1, seconds=1)
         found = os.path.realpath(self.here / "results/latest")
         shutil.rmtree(self.here / "shop")
         self.run_program(f"shrink {found}", 1)

@@ -9,9 +9,10 @@ from scratch_target import ScratchTarget, main
 
 SECOND = 1_000_000_000
 USAGE = 254
-# A node aborts when it is ejected. All hosts share /dev/shm.
+# Only n1 is ever ejected, and then it aborts. All hosts share /dev/shm.
 NODE = """echo up
-while sleep 0.2; do rm "/dev/shm/eject-$1" 2>/dev/null && kill -ABRT $$; done
+[ "$1" = n1 ] || exec sleep 999
+while sleep 0.2; do [ -e /dev/shm/eject-n1 ] && rm /dev/shm/eject-n1 && kill -ABRT $$; done
 """
 # It notes how it was called and which hosts it reaches. The member is ejected 4 s later.
 REMOVE = """#!/bin/bash

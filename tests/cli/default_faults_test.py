@@ -5,9 +5,10 @@ usage: default_faults_test.py [TEST] PROGRAM
 import json
 import subprocess
 
+from effort import scaled
 from scratch_target import ScratchTarget, main
 
-WRITER = ["sh", "-c", "echo up; while echo 1 >>log; sync log; sleep 1; do :; done"]
+WRITER = ["sh", "-c", "echo up; while echo 1 >>log; sync log; sleep 2; do :; done"]
 # The node n1 leads, and says so every second. The node n2 takes over after a long silence.
 STANDBY = """
 import select, socket, sys, time
@@ -65,7 +66,7 @@ class Survival(Series):
         self.assertIn(ended.returncode, (0, 2), ended.stdout + ended.stderr)
 
     def test_a_store_in_memory_is_killed_only_on_request(self):
-        nemeses, power, histories = self.drawn([], 20)
+        nemeses, power, histories = self.drawn([], scaled(12))
         self.assertLessEqual(nemeses, {"partition", "partition-clients", "packet", "pause", "stall",
                                        "point", "hold", "slow-disk", "message"})
         self.assertEqual(power, {"none"})
@@ -75,7 +76,8 @@ class Survival(Series):
         self.runs("--nemesis kill --rate 5 --time-limit 4")
 
     def test_what_is_promised_is_drawn(self):
-        nemeses, power, _ = self.drawn(["kills", "power-failures", "shutdowns", "lost-disk"], 40)
+        nemeses, power, _ = self.drawn(["kills", "power-failures", "shutdowns", "lost-disk"],
+                                       scaled(16))
         self.assertLessEqual({"kill", "stop", "wipe"}, nemeses)
         self.assertFalse(nemeses & {"clock", "disk", "file-damage", "disk-corruption"})
         self.assertEqual(power, {"any", "none"})
@@ -105,7 +107,7 @@ class Variety(Series):
     def test_a_campaign_shows_what_it_tried(self):
         self.describe(nodes=3, min_nodes=1, start=WRITER)
         said = subprocess.run([self.program, *"campaign --target ./kv --env virtual --seeds 1-12 "
-                               "--rate 5 --time-limit 4 --verbose".split()], cwd=self.here,
+                               "--rate 5 --time-limit 1 --verbose".split()], cwd=self.here,
                               env=self.variables, capture_output=True, text=True).stdout
         self.assertRegex(said, r"\n  nodes +\d \(\d+\), \d \(\d+\)")
         self.assertRegex(said, r"\n  rate +5 \(12\)\n")
@@ -127,7 +129,8 @@ class Variety(Series):
         self.describe(nodes=3, start=start,
                       contents={"run": ["sh", "-c", position], "json": "/0", "position": "/0"})
         said = self.run_program("test --target ./kv --env virtual --nemesis kill --rate 5 "
-                                "--power-failure none --sequences 1 --test-count 10", 1).stdout
+                                "--power-failure none --sequences 1 --test-count 10 --jobs 1",
+                                1).stdout
         self.assertRegex(said, r"n2 is behind: it is at change 5, .* 2\d\.\d s after")
 
 

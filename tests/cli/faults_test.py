@@ -10,6 +10,8 @@ import unittest
 from pathlib import Path
 from typing import Any
 
+from machine import has_environment
+
 PROGRAM = str(Path(sys.argv.pop()).resolve())
 SECOND = 1_000_000_000
 USAGE = 254
@@ -31,6 +33,7 @@ esac
 echo "it has lived: $(cat lives 2>/dev/null)."
 printf x >>lives
 echo serving
+[ "$how" != deaf ] || exec sleep 999
 while sleep 0.2; do
   [ ! -e doomed ] || { rm doomed; exit 1; }
 done
@@ -112,9 +115,8 @@ class Names(Folder):
 class Cluster(Folder):
     @classmethod
     def setUpClass(cls) -> None:
-        found = subprocess.run([PROGRAM, "doctor"], capture_output=True, text=True).stdout
-        if "virtual: yes" not in found:
-            raise unittest.SkipTest(found)
+        if not has_environment(PROGRAM, "virtual"):
+            raise unittest.SkipTest("this machine has no --env virtual")
 
     def schedule(self, code: int, nemeses: str, faults: list[tuple[str, Any]],
                  environment: str = "virtual", how: str = "plain") -> str:

@@ -22,8 +22,7 @@ struct Goals : testing::Test {
   const Program program;
 
   void SetUp() override {
-    const Ended machine = program.run("doctor");
-    if (machine.out.find("virtual: yes") == std::string::npos) GTEST_SKIP() << machine.out;
+    if (!program.has_environment("virtual")) GTEST_SKIP() << program.diagnosis();
   }
 };
 

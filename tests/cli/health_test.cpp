@@ -31,7 +31,7 @@ fi
 [ -e began ] || { echo 1 >term; touch began; sync; }
 [ "$how" != unsynced ] || [ -e secret ] || echo 12345 >secret
 echo serving
-[ "$how" != unsynced ] || exec sleep 100000
+[ "$how" = well ] || [ "$how" = forgets ] || exec sleep 100000
 while sleep 1; do echo $(($(cat term) + 1)) >next; sync; mv next term; sync; done
 )sh";
 
@@ -39,12 +39,15 @@ constexpr const char* kTarget = R"json({
   "start": ["sh", "{target}/node.sh", "{set:how}", "{node}"],
   "nodes": 3,
   "ready": {"log": "serving"},
-  "leader": {"run": ["sed", "s/.*/[\"n1\",&]/", "term"], "json": "/0", "term": "/1"},
   "client": ["sed", "-u", "s/\"f\":\"echo\"/\"type\":\"ok\"/"],
   "workloads": ["echo"],
   "settings": {"how": {"choices": ["well", "refuses", "hangs", "ends-later", "once", "unsynced",
                                    "forgets", "ends-late"]}}
 })json";
+
+// Only the tests of terms have it, since each question starts a process.
+constexpr const char* kLeader =
+    R"json("leader": {"run": ["sed", "s/.*/[\"n1\",&]/", "term"], "json": "/0", "term": "/1"})json";
 
 class HealthTest : public testing::Test {
  protected:
@@ -52,8 +55,7 @@ class HealthTest : public testing::Test {
     std::filesystem::create_directory(program_.path("store"));
     program_.write("store/node.sh", kNode);
     program_.write("store/target.json", kTarget);
-    const Ended found = program_.run("doctor");
-    if (found.out.find("virtual: yes") == std::string::npos) GTEST_SKIP() << found.out;
+    if (!program_.has_environment("virtual")) GTEST_SKIP() << program_.diagnosis();
   }
 
   // Runs a schedule with these faults, in which a client is answered before them and at `last`.
@@ -92,11 +94,13 @@ TEST_F(HealthTest, ANodeThatEndsSecondsAfterTheLastOperationIsInvalid) {
 }
 
 TEST_F(HealthTest, DoctorShowsTheTermThatItReads) {
+  add_to_target(kLeader);
   const Ended ended = program_.run("doctor --target store");
   EXPECT_THAT(ended.out, HasSubstr("n1, in term ")) << ended.err;
 }
 
 TEST_F(HealthTest, ANodeThatComesBackIsValidEvenAtTheSecondTry) {
+  add_to_target(kLeader);
   for (const char* how : {"well", "once"}) {
     const Ended ended = restart_n2(how);
     EXPECT_EQ(ended.code, 0) << ended.out << ended.err;
@@ -138,6 +142,7 @@ TEST_F(HealthTest, TheFilesThatLostWritesAreNamed) {
 }
 
 TEST_F(HealthTest, ATermMustNotFall) {
+  add_to_target(kLeader);
   const Ended ended = restart_n2("forgets");
   EXPECT_EQ(ended.code, 1) << ended.out << ended.err;
   EXPECT_EQ(results().at("findings").at(0).at("kind"), "term-fell");

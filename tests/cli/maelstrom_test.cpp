@@ -65,8 +65,7 @@ struct MaelstromTest : testing::Test {
   Program program;
 
   void SetUp() override {
-    const Ended found = program.run("doctor");
-    if (found.out.find("virtual: yes") == std::string::npos) GTEST_SKIP() << found.out;
+    if (!program.has_environment("virtual")) GTEST_SKIP() << program.diagnosis();
   }
   void write_node(const std::string& text) const {
     program.write("node", text);

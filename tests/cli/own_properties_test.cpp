@@ -16,8 +16,7 @@ const std::string kShop = source_root() + "/targets/shop";
 
 TEST(OwnProperties, TheShopSellsMoreThanItHas) {
   const Program program;
-  const Ended machine = program.run("doctor");
-  if (machine.out.find("virtual: yes") == std::string::npos) GTEST_SKIP() << machine.out;
+  if (!program.has_environment("virtual")) GTEST_SKIP() << program.diagnosis();
   const Ended ended =
       program.run("test --target " + kShop +
                   " --env virtual --nemesis none --time-limit 3 --rate 100 --seed 1");
@@ -92,8 +91,7 @@ exec sleep 1000
 
 TEST(OwnProperties, AnInvariantOfAllNodesIsCheckedDuringTheRun) {
   const Program program;
-  const Ended machine = program.run("doctor");
-  if (machine.out.find("virtual: yes") == std::string::npos) GTEST_SKIP() << machine.out;
+  if (!program.has_environment("virtual")) GTEST_SKIP() << program.diagnosis();
   write_target(program, kTwoLeaders, R"("contents": {"run": ["cat", "state"], "json": "/data",
                                                      "always": ["sh", "{target}/always.sh"]},)");
   const auto run_with = [&](const std::string& always) {
@@ -114,8 +112,7 @@ TEST(OwnProperties, AnInvariantOfAllNodesIsCheckedDuringTheRun) {
 
 TEST(OwnProperties, AnInvariantThatNeverRanLeavesTheVerdictOpen) {
   const Program program;
-  const Ended machine = program.run("doctor");
-  if (machine.out.find("virtual: yes") == std::string::npos) GTEST_SKIP() << machine.out;
+  if (!program.has_environment("virtual")) GTEST_SKIP() << program.diagnosis();
   write_target(program, kTwoLeaders, R"("contents": {"run": ["sh", "-c", "sleep 1.5; echo 1"],
                                                      "always": ["false"]},)");
   const Ended ended =

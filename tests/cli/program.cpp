@@ -47,6 +47,11 @@ Program::~Program() {
   fs::remove_all(directory_, ignored);
 }
 
+std::string Program::diagnosis() const {
+  const char* const known = std::getenv("FAULTLINE_DIAGNOSIS");
+  return known != nullptr && *known != '\0' ? known : run("doctor").out;
+}
+
 Ended Program::run(const std::string& arguments) const {
   bp::child child = start(directory_, program_path(), words(arguments));
   child.wait();

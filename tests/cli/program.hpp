@@ -44,9 +44,11 @@ class Program {
   // Starts it, waits until `ready`, and kills it with -9. Throws if that takes over a minute.
   void run_and_kill(const std::string& arguments, const std::function<bool()>& ready) const;
 
+  // Returns what `doctor` says about this machine. `./faultline selftest` asks once for all tests.
+  std::string diagnosis() const;
   // Returns whether `doctor` finds that this machine has an environment, such as "virtual".
   bool has_environment(const std::string& name) const {
-    return run("doctor").out.find("  " + name + ": yes") != std::string::npos;
+    return diagnosis().find("  " + name + ": yes") != std::string::npos;
   }
 
   std::filesystem::path path(const std::string& name) const { return directory_ / name; }

@@ -1,5 +1,4 @@
 """A test with a target folder named kv, and a cache, in a directory of its own."""
-import functools
 import json
 import os
 import subprocess
@@ -9,17 +8,12 @@ import unittest
 from pathlib import Path
 from typing import Any
 
+from machine import has_environment
+
 Ended = subprocess.CompletedProcess[str]
 # It answers every operation with a number that it has never given before.
 IDS = ["sh", "-c", """while read -r op; do n=$((n + 1))
   echo '{"type": "ok", "value": "'"$FAULTLINE_PROCESS-$n"'"}'; done"""]
-
-
-@functools.cache
-def has_virtual_time(program: str) -> bool:
-    """The exit code of `doctor` does not count: it is 2 if a target lacks its programs."""
-    said = subprocess.run([program, "doctor"], capture_output=True, text=True).stdout
-    return "virtual: yes" in said
 
 
 class ScratchTarget(unittest.TestCase):
@@ -53,7 +47,7 @@ class ScratchTarget(unittest.TestCase):
         return ended
 
     def need_virtual_time(self) -> None:
-        if not has_virtual_time(self.program):
+        if not has_environment(self.program, "virtual"):
             self.skipTest("this machine has no --env virtual")
 
 

@@ -4,9 +4,11 @@ The SDKs are installed by pip, go and cargo when the test runs. Without these, o
 connection to their registries, a test is skipped.
 """
 import json
+import os
 import shutil
 import subprocess
 import sys
+from pathlib import Path
 
 from scratch_target import ScratchTarget, main
 
@@ -102,9 +104,11 @@ class RealSdks(ScratchTarget):
         self.write("src/main.rs", RUST_NODE)
         self.write("Cargo.toml", RUST_PACKAGE)
         self.fetch("cargo", "fetch")
-        subprocess.run(["cargo", "build", "--quiet", "--target-dir", "built"], cwd=self.here,
-                       check=True)
-        self.assert_judged(f"{self.here}/built/debug/node")
+        # Like Go, cargo then keeps what it has compiled of the SDK for the next time.
+        built = Path(os.getenv("XDG_CACHE_HOME") or Path.home() / ".cache", "faultline-tests/cargo")
+        subprocess.run(["cargo", "build", "--quiet", "--target-dir", built], cwd=self.here,
+                       env=os.environ | {"CARGO_PROFILE_DEV_DEBUG": "false"}, check=True)
+        self.assert_judged(shutil.copy(built / "debug/node", self.here))
 
 
 class Files(ScratchTarget):

@@ -25,7 +25,7 @@ CARELESS = """
 [ ! -e state ] || [ -s state ] || { echo "the state is empty"; exit 1; }
 rm -f state; echo 1 >state
 echo up
-while sleep 0.2; do echo 1 >>log; done
+while sleep 1; do echo 1 >>log; done
 """
 # It never gets ready after a kill.
 STUCK = """

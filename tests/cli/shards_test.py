@@ -85,7 +85,8 @@ class SharedFolder(Shards):
 
     def test_an_interrupted_shard_has_no_verdict_and_goes_on(self):
         for ending, code in ((signal.SIGTERM, 75), (signal.SIGKILL, -9)):
-            command = f"campaign --seeds 1-40 --no-swarm --jobs 1 --shared {ending.name}"
+            command = f"campaign --seeds 1-40 --no-swarm --time-limit 15 --jobs 1 " \
+                f"--shared {ending.name}"
             shard = self.start(command)
             self.wait_for_runs(f"{ending.name}/shard-0", 2)
             shard.send_signal(ending)

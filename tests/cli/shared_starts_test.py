@@ -15,7 +15,7 @@ SERVER = """
 echo up
 sleep 1
 echo 1 >other
-while sleep 0.2; do echo 1 >>log; done
+while sleep 0.5; do echo 1 >>log; done
 """
 
 

@@ -9,8 +9,9 @@ from typing import Any
 from scratch_target import ScratchTarget, main
 
 SECOND = 1_000_000_000
+VALUES = (1, 4, 7, 9, 12)
 # A register. Each test gives it a function `apply`, which sees every value that is written.
-# Both programs start hundreds of times, so they avoid the slow imports of `socket` and `json`.
+# It starts hundreds of times, so it avoids the slow import of `socket`.
 SERVER = """
 from _socket import SO_REUSEADDR, SOL_SOCKET, socket
 seen, value = set(), "null"
@@ -21,21 +22,15 @@ server.listen()
 print("up", flush=True)
 while True:
     peer = socket(fileno=server._accept()[0])
-    asked = peer.recv(99).decode()
+    asked = (peer.recv(999).decode() or "GET /null").split()[1][1:]
     if asked != "null":
         value = apply(int(asked)) or asked
         seen.add(int(asked))
-    peer.sendall(value.encode())
+    peer.sendall(b"HTTP/1.0 200 OK\\r\\n\\r\\n" + value.encode())
     peer.close()
 """
-CLIENT = """
-while read -r op; do
-  asked=null value=
-  [[ $op =~ '"value":'([0-9]+) ]] && asked=${BASH_REMATCH[1]}
-  { printf $asked >&3; read -r value <&3; } 3<>/dev/tcp/$FAULTLINE_ADDRESS/7000
-  if [ "$value" ]; then echo '{"type": "ok", "value": '$value'}'; else echo '{"type": "info"}'; fi
-done
-"""
+CLIENT = {"http": {"write": {"url": "http://{address}:7000/{value}"},
+                   "read": {"url": "http://{address}:7000/null", "json": ""}}}
 TWO_ASSERTIONS = """
 def apply(new):
     assert new != 9 or 4 in seen
@@ -97,19 +92,18 @@ class Endings(Schedules):
 
 class Programs(Schedules):
     def find(self, apply: str, environment: str = "virtual", ends_at_once: bool = False) -> str:
-        """Writes and reads 1, 2, ... 12, one every two seconds. Returns the run, which failed."""
+        """Writes and reads each value, one every two seconds. Returns the run, which failed."""
         if environment == "virtual":
             self.need_virtual_time()
         self.write("kv/server.py", apply + SERVER)
-        self.write("kv/client.sh", CLIENT)
         python = ["/usr/bin/python3", "-S"]
         self.describe(start=[*python, "{target}/server.py"], workloads=["rw-register"],
-                      client=["bash", "{target}/client.sh"])
+                      client=CLIENT)
         step = 2 * SECOND if environment == "virtual" else SECOND // 100
-        ops = [[value * step, 0, "invoke", *op] for value in range(1, 13)
+        ops = [[turn * step, 0, "invoke", *op] for turn, value in enumerate(VALUES, 1)
                for op in (("write", 0, value), ("read", 0))]
         if ends_at_once:
-            ops.append([13 * step, "nemesis", "invoke", "finished", None, "at-once"])
+            ops.append([(len(VALUES) + 1) * step, "nemesis", "invoke", "finished", None, "at-once"])
         self.write_schedule(ops, target="./kv", environment=environment, nodes=1, nemeses=["none"],
                             workload="rw-register", concurrency=1, rate=5,
                             **{"threads-per-key": 1, "time-limit-ns": SECOND})

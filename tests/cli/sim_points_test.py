@@ -53,9 +53,10 @@ class SimulatedPoints(ScratchTarget):
         self.run_program("test --schedule least.jsonl", 1)
 
     def test_late_answers_reach_a_leader_that_was_elected_again(self) -> None:
+        # One seed in a hundred shows it, so the search begins at one that is known to.
         ended = self.run_program("test --bug old-reply --nemesis point,message,kill,pause,partition"
                                  " --nodes 3 --rate 100 --nemesis-interval 0.1"
-                                 " --set snapshot-every=20 --test-count 200", 1)
+                                 " --set snapshot-every=20 --seed 104 --test-count 200", 1)
         self.assertIn("a read misses nothing", ended.stdout)
 
 

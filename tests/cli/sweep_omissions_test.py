@@ -65,7 +65,7 @@ class Omissions(Sweep):
         return sweep["left-out"]
 
     def test_a_sweep_that_leaves_nothing_out_is_complete(self) -> None:
-        self.serve('def tidy(): os.system("touch a && mv a b"), os.chmod("b", 0o600)')
+        self.serve('def tidy(): os.system("touch a && mv a b"), os.chmod("b", 0o600)', "writes: 1")
         self.assertEqual(self.left_out(), {})
 
     def test_the_other_items_of_a_choice_are_counted(self) -> None:

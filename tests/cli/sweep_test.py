@@ -7,9 +7,11 @@ import re
 
 from scratch_target import ScratchTarget, main
 
-# It hands out numbers, and stores the next one before each answer. Its argument names a bug.
+# Both servers start hundreds of times, so they avoid the slow import of `socket`.
+# This one hands out numbers, and stores the next before each answer. Its argument names a bug.
 SERVER = r'''
-import os, socket, sys
+import os, sys
+from _socket import SO_REUSEADDR, SOL_SOCKET, socket
 bug = sys.argv[1]
 
 def store(number):
@@ -33,7 +35,7 @@ def store(number):
     os.fsync(os.open(".", os.O_RDONLY))
 
 if bug == "tidy":
-    import signal
+    import _signal as signal
     signal.signal(signal.SIGTERM, lambda *_: (open("bye", "w").close(), os._exit(0)))
 try:
     if os.path.exists("lock"):
@@ -44,23 +46,28 @@ try:
     elif bug == "setup" and not os.path.exists("next") or bug == "once":
         os._exit(1)
     number = int(os.path.exists("next") and open("next").read() or 0)
-    listener = socket.create_server(("", 7000))
+    listener = socket()
+    listener.setsockopt(SOL_SOCKET, SO_REUSEADDR, 1)
+    listener.bind(("", 7000))
+    listener.listen()
     print("up", flush=True)
     while True:
         try:
-            with listener.accept()[0] as client:
-                client.recv(4096)
-                number += 1
-                store(number)
-                client.sendall(b"HTTP/1.0 200 OK\r\nContent-Length: 8\r\n\r\n%8d" % number)
+            client = socket(fileno=listener._accept()[0])
+            client.recv(4096)
+            number += 1
+            store(number)
+            client.sendall(b"HTTP/1.0 200 OK\r\nContent-Length: 8\r\n\r\n%8d" % number)
         except ConnectionError:
             pass
+        client = None  # This closes it.
 except OSError:
     os._exit(1)
 '''
 # It keeps registers in a log with one line for each write, and reads a torn line as the log's end.
 LOG_SERVER = r'''
-import os, socket, sys
+import os, sys
+from _socket import SO_REUSEADDR, SOL_SOCKET, socket
 bug = sys.argv[1]
 try:
     log = os.open("log", os.O_RDWR | os.O_CREAT | os.O_APPEND)
@@ -72,21 +79,25 @@ try:
         os.ftruncate(log, 16 * len(lines))
     if bug != "unsynced":
         os.fsync(log)
-    listener = socket.create_server(("", 7000))
+    listener = socket()
+    listener.setsockopt(SOL_SOCKET, SO_REUSEADDR, 1)
+    listener.bind(("", 7000))
+    listener.listen()
     print("up", flush=True)
     while True:
-        with listener.accept()[0] as client:
-            key, *value = client.recv(4096).split()[1].split(b"/")[1:]
-            if value:
-                lines.append(b"+%7s%7s\n" % (key, value[0]))
-                if os.write(log, lines[-1]) != 16:
-                    os._exit(1)
-                try:
-                    os.fsync(log)
-                except OSError:
-                    os.fsync(log if bug == "retry" else 99)
-            values = [b"null"] + [line[8:] for line in lines if line[1:8].strip() == key]
-            client.sendall(b"HTTP/1.0 200 OK\r\n\r\n" + values[-1])
+        client = socket(fileno=listener._accept()[0])
+        key, *value = client.recv(4096).split()[1].split(b"/")[1:]
+        if value:
+            lines.append(b"+%7s%7s\n" % (key, value[0]))
+            if os.write(log, lines[-1]) != 16:
+                os._exit(1)
+            try:
+                os.fsync(log)
+            except OSError:
+                os.fsync(log if bug == "retry" else 99)
+        values = [b"null"] + [line[8:] for line in lines if line[1:8].strip() == key]
+        client.sendall(b"HTTP/1.0 200 OK\r\n\r\n" + values[-1])
+        client.close()
 except OSError:
     os._exit(1)
 '''

@@ -23,8 +23,7 @@ struct TestCommands : testing::Test {
   const Program program;
 
   void SetUp() override {
-    const Ended machine = program.run("doctor");
-    if (machine.out.find("virtual: yes") == std::string::npos) GTEST_SKIP() << machine.out;
+    if (!program.has_environment("virtual")) GTEST_SKIP() << program.diagnosis();
     std::filesystem::create_directory(program.path("commands"));
     program.write("target.json", R"({"start": ["sleep", "1000"], "nodes": 2,
       "ready": {"run": ["true"]}, "workloads": {"orders": {"commands": "{target}/commands"}}})");

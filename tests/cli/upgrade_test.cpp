@@ -204,8 +204,7 @@ TEST_F(FolderUpgrade, AStartThatNamesOneProgramForAllVersionsIsRefused) {
 
 struct VirtualUpgrade : FolderUpgrade {
   void SetUp() override {
-    static const std::string kFound = program.run("doctor").out;
-    if (kFound.find("virtual: yes") == std::string::npos) GTEST_SKIP() << kFound;
+    if (!program.has_environment("virtual")) GTEST_SKIP() << program.diagnosis();
     FolderUpgrade::SetUp();
   }
   Ended upgrade(const std::string& versions) const {

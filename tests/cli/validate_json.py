@@ -26,7 +26,8 @@ def documents(path):
 def main(schema_path, what, *paths, none=False):
     with open(schema_path, encoding="utf-8") as file:
         schema = json.load(file)
-    Draft202012Validator.check_schema(schema)
+    if what == "list":  # It is slow, and one test is enough.
+        Draft202012Validator.check_schema(schema)
     if what not in schema["$defs"]:
         sys.exit(f"{schema_path}: there is no {what} in its $defs")
     schema["$ref"] = f"#/$defs/{what}"

@@ -22,8 +22,7 @@ struct VirtualTest : testing::Test {
   Program program;
 
   void SetUp() override {
-    const Ended found = program.run("doctor");
-    if (found.out.find("virtual: yes") == std::string::npos) GTEST_SKIP() << found.out;
+    if (!program.has_environment("virtual")) GTEST_SKIP() << program.diagnosis();
   }
 };
 

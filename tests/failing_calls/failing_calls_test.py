@@ -16,7 +16,7 @@ import sys
 from dataclasses import dataclass
 from pathlib import Path
 
-from places import NOWHERE, Outcome, adopt_orphans, run
+from places import NOWHERE, Outcome, adopt_orphans, describe, run
 
 SKIPPED = 77
 FLEET = Path(__file__).resolve().parents[1] / "harness/environments/ssh/fleet.sh"
@@ -171,7 +171,8 @@ def main() -> int:
         return 1
     places = plain.places
     if arguments.only:
-        places = [place for place in places if re.search(arguments.only, place.describe(program))]
+        places = [place for place, text in zip(places, describe(places, program))
+                  if re.search(arguments.only, text)]
     elif scenario.sample and not arguments.all:
         common = run([str(program), *SCENARIOS["sim"].arguments.split()], library, NOWHERE).places
         places = [place for place in places if place not in common]
@@ -190,7 +191,7 @@ def main() -> int:
         wrong += bool(problems)
         if problems or arguments.verbose:
             print(f"{'WRONG: ' + '; '.join(problems) if problems else 'right'}\n"
-                  f"  after  {place.describe(program)}\n"
+                  f"  after  {describe([place], program)[0]}\n"
                   f"  ends   {outcome.code}: {(outcome.errors or outcome.output).strip()[-300:]}",
                   flush=True)
     print(f"{len(plain.places)} places, {len(places)} tried, {reached} reached, {wrong} wrong")

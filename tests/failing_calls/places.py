@@ -21,13 +21,16 @@ class Place:
     call: str
     callers: tuple[int, ...]
 
-    def describe(self, program: Path) -> str:
-        addresses = [hex(caller - 1) for caller in self.callers if caller]
-        lines = subprocess.run(["addr2line", "-Cfe", program, *addresses], capture_output=True,
-                               stdin=subprocess.DEVNULL, text=True, check=True).stdout.splitlines()
-        names = [re.sub(r"faultline::|\(anonymous namespace\)::|[(<\[].*", "", line)
-                 for line in lines[::2]]
-        return " < ".join([self.call, *names])
+
+def describe(places: list[Place], program: Path) -> list[str]:
+    """Returns each place as "call < caller < its caller"."""
+    addresses = [hex(caller - 1) for place in places for caller in place.callers if caller]
+    lines = subprocess.run(["addr2line", "-Cfe", program], input="\n".join(addresses),
+                           capture_output=True, text=True, check=True).stdout.splitlines()
+    names = (re.sub(r"faultline::|\(anonymous namespace\)::|[(<\[].*", "", line)
+             for line in lines[::2])
+    return [" < ".join([place.call, *(next(names) for caller in place.callers if caller)])
+            for place in places]
 
 
 NOWHERE = Place("", (0,) * 6)

@@ -295,6 +295,11 @@ Findings check_marks(const Tree& tree) {
   Findings findings;
   const auto all = [](const SourceFile&) { return true; };
   each_line(tree, all, [&](const SourceFile& file, std::size_t number, const auto& line) {
+    // Few lines have two capitals in a row, and std::regex is slow.
+    const auto are_capitals = [](char a, char b) {
+      return a >= 'A' && a <= 'Z' && b >= 'A' && b <= 'Z';
+    };
+    if (std::ranges::adjacent_find(line, are_capitals) == line.end()) return;
     if (!std::regex_search(line, kMark)) return;
     findings.push_back(at(file, number, "unfinished work: finish it, or open an issue"));
   });

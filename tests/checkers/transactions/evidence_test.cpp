@@ -16,6 +16,7 @@
 #include "tests/checkers/scenario.hpp"
 #include "tests/checkers/transactions/random_transactions.hpp"
 #include "tests/checkers/transactions/short_notation.hpp"
+#include "tests/effort.hpp"
 
 namespace faultline::evidence_test {
 namespace {
@@ -131,7 +132,7 @@ void expect_judged(const History& history, Verdict verdict, const char* phrases,
 // These are too large for brute force, and have so many blind writes that the search backtracks.
 TEST(TransactionEvidence, OfLargerHistoriesHolds) {
   Rng rng(41);
-  for (int i = 0; i < 150; ++i) {
+  for (int i = 0; i < scaled(150); ++i) {
     const RandomTransactionShape shape{.lists = i % 6 == 0,
                                        .transactions = 40,
                                        .processes = 10,

@@ -17,6 +17,7 @@
 #include "harness/import/history_writer.hpp"
 #include "tests/checkers/settings.hpp"
 #include "tests/checkers/transactions/random_transactions.hpp"
+#include "tests/effort.hpp"
 #include "tests/paths.hpp"
 
 namespace faultline {
@@ -78,7 +79,7 @@ TEST(TransactionFiles, AreReadAsTheirOpsAre) {
     ++plain;
     ASSERT_EQ(everything(read->history), read_as_ops(text)) << text;
   }
-  EXPECT_GT(plain, 2000);
+  EXPECT_GT(plain, scaled(2000));
 }
 
 // The clocks of the processes differ, and some invocations are missing.
@@ -103,8 +104,8 @@ TEST(TransactionFiles, AreOrderedAsTheirOpsAreIfIndicesContradictTimes) {
     if (!read) continue;
     ASSERT_EQ(everything(read->history), read_as_ops(text)) << text;
   }
-  EXPECT_GT(counts[true], 500);
-  EXPECT_GT(counts[false], 500);
+  EXPECT_GT(counts[true], scaled(500));
+  EXPECT_GT(counts[false], scaled(500));
 }
 
 TEST(TransactionFiles, MayBeWrittenInManyWays) {

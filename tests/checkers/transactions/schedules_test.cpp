@@ -17,6 +17,7 @@
 #include "tests/checkers/transactions/random_transactions.hpp"
 #include "tests/checkers/transactions/short_notation.hpp"
 #include "tests/checkers/untimed.hpp"
+#include "tests/effort.hpp"
 
 namespace faultline::schedules {
 namespace {
@@ -171,7 +172,7 @@ History without_times(int transactions) {
 }
 
 TEST(Schedules, ThatKeepTheOrderOfEachProcessAreFoundSoon) {
-  const History history = without_times(2000);
+  const History history = without_times(scaled(2000));
   const Limits limits = untimed(100'000'000);
   for (const char* level : {"serializable", "snapshot-isolation"}) {
     const Report report = judged(history, level, limits);

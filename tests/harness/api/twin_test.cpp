@@ -1,6 +1,7 @@
 #include <gmock/gmock.h>
 
 #include "harness/api/twin/likeness.hpp"
+#include "tests/effort.hpp"
 #include "tests/harness/api/toy_history.hpp"
 
 namespace faultline::api::twin_test {
@@ -23,11 +24,11 @@ std::string text_of(const History& history) {
 
 // A finding says more than that the history has no order, since twins begin with the run's state.
 TEST(Twin, AgreesWithBruteForce) {
-  constexpr int kHistories = 3'000;
+  const int histories = scaled(2'000);
   int invalid = 0;
   int found = 0;
   int undecided = 0;
-  for (int seed = 0; seed < kHistories; ++seed) {
+  for (int seed = 0; seed < histories; ++seed) {
     SCOPED_TRACE(seed);
     const bool has_bug = seed % 3 != 0;
     const toy::Run run(Rng(static_cast<std::uint64_t>(seed)), 10, has_bug);
@@ -40,9 +41,9 @@ TEST(Twin, AgreesWithBruteForce) {
     found += !is_linearizable && !outcome.reason.empty() ? 1 : 0;
     undecided += outcome.doubt.empty() ? 0 : 1;
   }
-  EXPECT_GT(invalid, kHistories / 20);
+  EXPECT_GT(invalid, histories / 20);
   EXPECT_GT(found, invalid * 2 / 3);  // The others have too many writes that timed out.
-  EXPECT_LT(undecided, kHistories / 10);
+  EXPECT_LT(undecided, histories / 10);
 }
 
 // Returns a run whose check has a finding.

@@ -10,6 +10,7 @@
 #include "checkers/linearizable.hpp"
 #include "checkers/models/models.hpp"
 #include "harness/core/rng.hpp"
+#include "tests/effort.hpp"
 #include "tests/harness/import/reading.hpp"
 
 namespace faultline {
@@ -126,7 +127,7 @@ Verdict verdict_by_search(const RecordedHistory& history) {
 TEST(CoarseTimes, OfOperationsMakeUpNoOrder) {
   std::size_t wrong = 0;
   std::size_t found = 0;
-  for (std::uint64_t seed = 1; seed <= 4000; ++seed) {
+  for (std::uint64_t seed = 1; seed <= scaled(4000U); ++seed) {
     Rng rng(seed);
     const int clients = 1 + static_cast<int>(rng.below(3));
     std::vector<Ticked> accesses = run_with_ticks(rng, clients, seed % 4 != 0);
@@ -145,7 +146,7 @@ TEST(CoarseTimes, OfOperationsMakeUpNoOrder) {
 
 TEST(CoarseTimes, OfLinesWrittenInPairsMakeUpNoOrder) {
   std::size_t told = 0;
-  for (std::uint64_t seed = 1; seed <= 4000; ++seed) {
+  for (std::uint64_t seed = 1; seed <= scaled(4000U); ++seed) {
     Rng rng(seed);
     const std::vector<Ticked> accesses = run_with_ticks(rng, 3, false);
     const std::string text = as_pairs(accesses);
@@ -153,7 +154,7 @@ TEST(CoarseTimes, OfLinesWrittenInPairsMakeUpNoOrder) {
     ++told;
     ASSERT_EQ(verdict_by_search(good(text)), Verdict::valid) << "seed " << seed << "\n" << text;
   }
-  EXPECT_GT(told, 1000U);
+  EXPECT_GT(told, scaled(1000U));
 }
 
 // Of the clients that end an operation and begin the next at once, one of each object is known to
@@ -176,7 +177,7 @@ TEST(CoarseTimes, WhoMissesItsOwnWriteIsCaught) {
 // A log collector's.
 TEST(CoarseTimes, OfLinesThatCameLateMakeUpNoOrder) {
   std::size_t told = 0;
-  for (std::uint64_t seed = 1; seed <= 4000; ++seed) {
+  for (std::uint64_t seed = 1; seed <= scaled(4000U); ++seed) {
     Rng rng(seed);
     const std::string text = as_heard(run_with_ticks(rng, 3, false), rng);
     const RecordedHistory history = good(text);
@@ -185,7 +186,7 @@ TEST(CoarseTimes, OfLinesThatCameLateMakeUpNoOrder) {
     ++told;
     ASSERT_EQ(verdict_by_search(history), Verdict::valid) << "seed " << seed << "\n" << text;
   }
-  EXPECT_GT(told, 1000U);
+  EXPECT_GT(told, scaled(1000U));
 }
 
 }  // namespace

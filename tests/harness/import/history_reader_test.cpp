@@ -11,6 +11,7 @@
 
 #include "harness/core/rng.hpp"
 #include "harness/store/jsonl/jsonl.hpp"
+#include "tests/effort.hpp"
 #include "tests/harness/import/reading.hpp"
 
 namespace faultline {
@@ -179,7 +180,7 @@ TEST(HistoryReader, DamagedFilesNeverCrash) {
       R"("Output":{"Range":{"KVs":[{"Key":"b","Value":{"Value":"1"}}],"Count":1}},"Return":9})"};
   constexpr std::string_view kHarmful = "[](){}\"\\#_:;\n\t\r 0-nN";
   Rng rng(kSeed);
-  for (int round = 0; round < 20'000; ++round) {
+  for (int round = 0; round < scaled(20'000); ++round) {
     std::string text = rng.pick(samples);
     for (std::uint64_t n = 1 + rng.below(3); n > 0 && !text.empty(); --n) {
       const std::size_t at = rng.below(text.size());

@@ -4,6 +4,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "tests/effort.hpp"
 #include "tests/harness/import/as_in_edn.hpp"
 #include "tests/harness/import/reading.hpp"
 #include "tests/harness/store/random_ops.hpp"
@@ -140,7 +141,7 @@ TEST(HistoryWriter, LeavesOutWhatMayBeCut) {
 }
 
 TEST(HistoryWriter, RandomOpsComeBack) {
-  for (std::uint64_t seed = 1; seed <= 300; ++seed) {
+  for (std::uint64_t seed = 1; seed <= scaled(300U); ++seed) {
     SCOPED_TRACE("seed " + std::to_string(seed));
     Rng rng(seed);
     History ops;

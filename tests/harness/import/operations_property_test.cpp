@@ -8,6 +8,7 @@
 #include "checkers/linearizable.hpp"
 #include "checkers/models/models.hpp"
 #include "harness/core/rng.hpp"
+#include "tests/effort.hpp"
 #include "tests/harness/import/reading.hpp"
 
 namespace faultline {
@@ -164,7 +165,7 @@ Report judge(const RecordedHistory& history) {
 TEST(OperationsProperty, WhatACorrectEtcdAnswersStaysLinearizable) {
   std::size_t mismatches = 0;
   std::size_t swaps = 0;
-  for (std::uint64_t seed = 1; seed <= 3000; ++seed) {
+  for (std::uint64_t seed = 1; seed <= scaled(3000U); ++seed) {
     SCOPED_TRACE("seed " + std::to_string(seed));
     const std::string text = SmallEtcd(seed).run(30);
     const RecordedHistory history = good(text);
@@ -175,8 +176,8 @@ TEST(OperationsProperty, WhatACorrectEtcdAnswersStaysLinearizable) {
       swaps += op.f == f::kCas && op.type == OpType::ok ? 1 : 0;
     }
   }
-  EXPECT_GT(mismatches, 100U);
-  EXPECT_GT(swaps, 100U);
+  EXPECT_GT(mismatches, scaled(100U));
+  EXPECT_GT(swaps, scaled(100U));
 }
 
 TEST(OperationsProperty, AValueThatNobodyPutIsInvalid) {

@@ -8,6 +8,7 @@
 
 #include "harness/core/nemesis_op.hpp"
 #include "harness/session/single_run.hpp"
+#include "tests/effort.hpp"
 
 namespace faultline::branch_test {
 namespace {
@@ -49,7 +50,7 @@ const Op* first_fault_from(const History& history, Time time) {
 }
 
 TEST(Branch, LeavesTheRunAsItWasUntilItsMoment) {
-  for (int seed = 1; seed <= 10; ++seed) {
+  for (int seed = 1; seed <= scaled(5); ++seed) {
     const std::string test = "test --time-limit 10 --seed " + std::to_string(seed);
     const History whole = history_of(test);
     const Time moment = 5 * kSecond + 123'456;

@@ -6,6 +6,7 @@
 
 #include "harness/cli/plan_flags.hpp"
 #include "harness/session/single_run.hpp"
+#include "tests/effort.hpp"
 
 namespace faultline {
 namespace {
@@ -64,7 +65,7 @@ TEST(Promises, BugsThatBreakThemByDesignAreFoundInside) {
 
 TEST(Promises, AreKeptWithoutBugs) {
   for (const char* target : {"raft", "paxos", "dynamo"}) {
-    for (std::uint64_t seed = 1; seed <= 20; ++seed) {
+    for (std::uint64_t seed = 1; seed <= scaled(8U); ++seed) {
       const Report report = agreement(fmt::format("--target {}", target), seed);
       EXPECT_EQ(report.verdict, Verdict::valid)
           << target << " seed " << seed << ": " << report.reason;

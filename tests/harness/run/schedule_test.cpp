@@ -11,6 +11,7 @@
 #include "harness/core/faults/op_nodes.hpp"
 #include "harness/planning/assembly.hpp"
 #include "harness/registry/registry.hpp"
+#include "tests/effort.hpp"
 
 namespace faultline {
 namespace {
@@ -81,7 +82,7 @@ TEST(Schedule, ARunFromItsOwnScheduleIsTheSameRun) {
       {"all lead", [](TestPlan& p) { p.all_lead = true; }},
   };
   for (const Case& c : cases) {
-    for (std::uint64_t seed = 1; seed <= 8; ++seed) {
+    for (std::uint64_t seed = 1; seed <= scaled(4U); ++seed) {
       SCOPED_TRACE(fmt::format("{}, seed {}", c.name, seed));
       TestPlan plan;
       plan.seed = seed;

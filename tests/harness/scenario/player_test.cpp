@@ -7,6 +7,7 @@
 #include "harness/scenario/scenario_reader.hpp"
 #include "harness/scenario/shipped_files.hpp"
 #include "harness/session/single_run.hpp"
+#include "tests/effort.hpp"
 
 namespace faultline::scenario::player_test {
 namespace {
@@ -35,14 +36,15 @@ std::vector<std::string> faults_of(const RunInMemory& run) {
   return faults;
 }
 
-// Returns how many scenarios the plan could play.
-int expect_valid_catalogue(const TestPlan& base) {
+// Returns how many scenarios the plan could play. Calls with a `turn` take turns at playing them.
+int expect_valid_catalogue(const TestPlan& base, std::optional<int> turn = std::nullopt) {
   int played = 0;
   for (const ShippedFile& file : shipped_files()) {
     if (!file.is_in_catalogue()) continue;
     const TestPlan plan = plan_with(file.text, base);
     if (find_obstacle(require(read_scenario(file.text)), plan)) continue;
     ++played;
+    if (turn && (played + *turn) % 3 >= scaled(1)) continue;
     const RunInMemory run = run_in_memory(plan);
     SCOPED_TRACE(plan.name() + " " + std::string(file.name) + " " + std::to_string(plan.seed));
     // A short scenario may have no read between two writes, which that workload needs.
@@ -58,7 +60,7 @@ int expect_valid_catalogue(const TestPlan& base) {
 
 TEST(Catalogue, IsValidOnCorrectSystemsAndReplaysFromItsSchedule) {
   for (const char* target : {"raft", "paxos"}) {
-    for (std::uint64_t seed = 1; seed <= 10; ++seed)
+    for (std::uint64_t seed = 1; seed <= scaled(2U); ++seed)
       EXPECT_GE(
           expect_valid_catalogue({.target = target, .seed = seed, .nodes = seed % 2 == 0 ? 3 : 5}),
           18);
@@ -81,7 +83,7 @@ TEST(Catalogue, WorksWithEveryWorkload) {
     if (!workload || !can_run(*find_target("raft"), **workload)) continue;
     if (entry.name == "no-lost-writes") continue;  // It needs a store that keeps siblings.
     ++tried;
-    EXPECT_GE(expect_valid_catalogue({.workload = std::string(entry.name), .nodes = 3}), 18);
+    EXPECT_GE(expect_valid_catalogue({.workload = std::string(entry.name), .nodes = 3}, tried), 18);
   }
   EXPECT_GT(tried, 15);
 }

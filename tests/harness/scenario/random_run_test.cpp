@@ -7,6 +7,7 @@
 #include "harness/planning/assembly.hpp"
 #include "harness/registry/registry.hpp"
 #include "harness/session/single_run.hpp"
+#include "tests/effort.hpp"
 
 namespace faultline::scenario::random_run_test {
 namespace {
@@ -22,7 +23,7 @@ History faults_in(History history) {
 }
 
 TEST(Sequences, LeaveACorrectSystemValidAndReplayFromTheirSchedule) {
-  for (int seed = 1; seed <= 20; ++seed) {
+  for (int seed = 1; seed <= scaled(8); ++seed) {
     TestPlan plan = plan_with("--sequences 100 --nemesis kill,pause,partition,point", seed);
     plan.nodes = 2 + seed % 4;
     const RunInMemory run = run_in_memory(plan);

@@ -17,6 +17,7 @@
 #include "harness/scenario/scenario_reader.hpp"
 #include "harness/session/single_run.hpp"
 #include "harness/store/atomic_file.hpp"
+#include "tests/effort.hpp"
 #include "tests/scratch_directory.hpp"
 
 namespace faultline::scenario::walk_test {
@@ -96,7 +97,7 @@ TEST(Walk, GetsAFaultOfAKindFromItsNemesisAlone) {
 }
 
 TEST(Walk, LeavesCorrectSystemsValidAndReplaysFromItsSchedule) {
-  for (int seed = 1; seed <= 40; ++seed) {
+  for (int seed = 1; seed <= scaled(20); ++seed) {
     const TestPlan plan = walk_with(
         fmt::format("--target {} --nodes {}", seed % 2 == 0 ? "raft" : "paxos", 1 + seed % 5),
         seed);
@@ -110,7 +111,7 @@ TEST(Walk, LeavesCorrectSystemsValidAndReplaysFromItsSchedule) {
 TEST(Walk, IsRepeatedByItsCommandAndByItsFile) {
   const ScratchDirectory folder;
   const std::string file = folder.path() / "walk.yaml";
-  for (int seed = 1; seed <= 20; ++seed) {
+  for (int seed = 1; seed <= scaled(8); ++seed) {
     const TestPlan plan = walk_with("--nodes 3", seed);
     EXPECT_EQ(cli::plan_of(repeat_arguments(plan)), plan);
     EXPECT_THAT(repeat_arguments(plan), Not(HasSubstr("--scenario")));

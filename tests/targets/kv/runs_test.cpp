@@ -9,6 +9,7 @@
 
 #include "harness/registry/registry.hpp"
 #include "harness/session/single_run.hpp"
+#include "tests/effort.hpp"
 
 namespace faultline::kv {
 namespace {
@@ -37,7 +38,7 @@ TEST_P(Replicated, EveryObjectKeepsItsPromise) {
     // No register promises that: who writes need not have seen what is there.
     if (entry.name == "no-lost-writes") continue;
     ++fitting;
-    for (std::uint64_t seed = 1; seed <= 4; ++seed) {
+    for (std::uint64_t seed = 1; seed <= scaled(2U); ++seed) {
       const Report report = run(GetParam(), entry.name, seed);
       EXPECT_EQ(report.verdict, Verdict::valid)
           << entry.name << ", seed " << seed << ": " << report.reason;

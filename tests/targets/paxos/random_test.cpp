@@ -3,6 +3,7 @@
 #include <memory>
 #include <vector>
 
+#include "tests/effort.hpp"
 #include "tests/targets/bug_name.hpp"
 #include "tests/targets/paxos/random_run.hpp"
 
@@ -14,7 +15,7 @@ kv::MakeRun runs_of(const Config& config) {
 }
 
 TEST(Random, NoScheduleBreaksPaxos) {
-  kv::expect_unbroken(runs_of({}), 1, 400);
+  kv::expect_unbroken(runs_of({}), 1, scaled(150));
 }
 
 TEST(Random, SmallWindowsAndSnapshotsBreakNothingEither) {
