@@ -1,4 +1,4 @@
-// How many random cases a test tries. FAULTLINE_EFFORT is a percentage of the usual number: 1000
+// How many random cases a test tries. FAULTLINE_EFFORT is a percentage of the usual number: 300
 // for a long run by hand, and less than 100 under sanitizers. tests/cli/effort.py reads it, too.
 #pragma once
 

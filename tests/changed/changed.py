@@ -17,6 +17,7 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[2]
 AREAS = Path(__file__).with_name("areas.txt")
 IN_PROCESS_LABELS = {"unit", "property", "golden"}
+CODE_SUFFIXES = (".py", ".sh", ".cpp", ".hpp")
 TREE_READER = "tidy_test"  # the program that checks the style of all files
 
 
@@ -140,15 +141,21 @@ class Chooser:
                 return programs
         return set()
 
-    def for_a_file_of_the_tests(self, path: str) -> list[Test]:
+    def tests_that_use(self, path: str) -> list[Test]:
         users = users_of(path, self.scripts)
-        chosen = [test for test in self.tests if test.scripts & users
-                  or users & self.sources.get(test.program, set())]
+        return [test for test in self.tests if test.scripts & users
+                or users & self.sources.get(test.program, set())]
+
+    def for_a_file_of_the_tests(self, path: str) -> list[Test]:
+        users = self.tests_that_use(path)
+        if users and Path(path).suffix in CODE_SUFFIXES:
+            return users
         # Data and CMake's files belong to all tests of the nearest folder that has any.
         for folder in map(str, Path(path).parents):
-            chosen = chosen or [test for test in self.tests if is_within(test.folder, folder)
-                                or any(is_within(script, folder) for script in test.scripts)]
-        return chosen
+            if near := [test for test in self.tests if is_within(test.folder, folder)
+                        or any(is_within(script, folder) for script in test.scripts)]:
+                return list(dict.fromkeys(near + users))
+        return self.tests
 
     def choose(self, path: str) -> list[Test]:
         area = [pattern for paths, tests in self.areas for pattern in tests
@@ -166,12 +173,15 @@ def chooser_for(build: Path, arguments: list[str]) -> Chooser:
     tests = list_tests(build, arguments)
     sources = sources_of({test.program for test in tests} - {""}, build)
     scripts = {str(file.relative_to(ROOT)): file.read_text(errors="replace")
-               for file in ROOT.glob("tests/**/*") if file.suffix in (".py", ".sh", ".cpp")
+               for file in ROOT.glob("tests/**/*") if file.suffix in CODE_SUFFIXES
                and file.parent != AREAS.parent}  # Its own test names files that it does not use.
     return Chooser(tests, sources, scripts, read_areas(AREAS.read_text()))
 
 
 def main(build: Path, commit: str, arguments: list[str]) -> None:
+    for word in arguments:
+        if word.startswith(("-I", "-U", "--tests-information", "--union", "--rerun-failed")):
+            sys.exit(f"faultline: --changed chooses the tests, so it cannot go with {word}")
     files = changed_files(commit)
     chooser = chooser_for(build, arguments)
     tests = chooser.tests
@@ -181,6 +191,8 @@ def main(build: Path, commit: str, arguments: list[str]) -> None:
             affected = chooser.choose(path)
             say(f"{path}: {len(affected)} tests")
             chosen.update(affected)
+    if not chosen:  # ctest would take an empty list for all tests.
+        sys.exit(f"faultline: the changes affect none of the tests of {' '.join(arguments)}")
     say(f"running {len(chosen)} of {len(tests)} tests; CI runs them all")
     print(",".join(["0,0,0", *(str(i) for i, test in enumerate(tests, 1) if test in chosen)]))
 

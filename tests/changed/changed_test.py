@@ -50,8 +50,10 @@ class Choice(unittest.TestCase):
         self.assertEqual(self.chosen("tests/cli/disks_test.py"), {"disks"})
         self.expect("tests/checkers/settings.hpp", "transactions_test", "report_test")
         self.expect("tests/cli/sweep_test.py", "sweep shards nightly", "disks")
-        self.expect("tests/cli/effects/probe/node.c", "effects_sim effects_ssh", "disks")
+        self.expect("tests/cli/effects/probe_node.py", "effects_sim effects_ssh", "disks")
         self.expect("tests/cli/validate_json.py", "commands_test", "disks")
+        self.expect("tests/cli/CMakeLists.txt", "cli_test disks", "report_test")
+        self.expect("tests/failing_calls/store/target.json", "failing_calls_virtual", "report_test")
         self.expect("tests/browser/runs.py", "browser_report browser_serve", "disks")
         self.expect("tests/targets/folders/consul_test.py", "target_folders", "disks")
 

@@ -101,7 +101,7 @@ endforeach()
 python_test(manual manual_test.py -v Links Commands Recording $<TARGET_FILE:faultline>)
 python_test(tutorial manual_test.py -v Tutorial Examples Maelstrom $<TARGET_FILE:faultline>)
 python_test(readme guides_test.py -v Guides.test_readme $<TARGET_FILE:faultline>)
-python_test(guides guides_test.py -v Tables Guides.test_guides Guides.test_scenarios_of_the_guides
+python_test(guides guides_test.py -v Tables Guides.test_guides Guides.test_files_of_the_guides
   $<TARGET_FILE:faultline>)
 set_tests_properties(readme guides PROPERTIES LABELS integration TIMEOUT 1800 COST 300)
 python_test(cluster_folder cluster_folder_test.py -v $<TARGET_FILE:faultline>)

@@ -116,8 +116,9 @@ class Guides(Manual):
         if command in PREPARED_BY:
             self.assertIn(self.shell(PREPARED_BY[command]).returncode, CODES.values())
         # A search gets a second of CPU, which a busy machine does not shorten.
-        budget = " --cpu 1 --jobs 1" if " campaign " in command else ""
-        seeded = command.replace("--seed random", "--seed 1")  # nightly_test.py draws seeds.
+        budget = " --cpu 1 --jobs 1" if re.search("campaign .*--target", command) else ""
+        # nightly_test.py tests random seeds.
+        seeded = command.replace("--seed random", "--seed 1").replace("1-100 --keep", "1-10 --keep")
         ended = self.shell(COMPLETED.get(command, seeded) + budget)
         codes = OTHER_CODES.get(command, [CODES.get(verdict_in(lines), 0)])
         self.assertIn(ended.returncode, codes, ended.stdout + ended.stderr)
@@ -136,7 +137,11 @@ class Guides(Manual):
     def test_guides(self):
         self.follow(GUIDES[1:])
 
-    def test_scenarios_of_the_guides(self):
+    def test_files_of_the_guides(self):
+        # The workflow's expressions end with their values for a pull request.
+        words = (DOCS / "github-actions.yaml").read_text().partition("args: >-")[2].split()
+        command = re.sub(r"\$\{\{.*?(\w+) \}\}", r"\1", " ".join(words))
+        self.run_command(f"faultline {command} --time-limit 1", [])
         Path("messages.yaml").write_text(blocks(DOCS / "scenarios.md", "yaml")[1])
         self.run_command("faultline test messages.yaml", [])
         Path("calls.yaml").write_text(blocks(DOCS / "your-api.md", "yaml")[0])
@@ -152,6 +157,9 @@ class Tables(unittest.TestCase):
     def test_other_files_run_the_commands_of_the_launcher(self):
         for command, file in RUN_ELSEWHERE.items():
             self.assertIn(f"./{command}", (ROOT / file).read_text())
+
+    def test_the_readme_has_the_scenario_of_the_guide(self):
+        self.assertEqual(blocks(GUIDES[0], "yaml"), blocks(DOCS / "scenarios.md", "yaml")[:1])
 
     def test_no_command_is_overlooked(self):
         for page in GUIDES:

@@ -91,8 +91,10 @@ class Holds(ScratchTarget):
 
 class Languages(Holds):
     def needed_hold(self) -> Any:
+        # The command inherits our variables, and they would change what a seed does.
+        self.variables = {"PATH": "/usr/bin:/bin", "XDG_CACHE_HOME": f"{self.here}/cache"}
         self.run_program("run -- ./bank")
-        self.run_program("run --test-count 40 --fail-fast --jobs 1 -- ./bank", 1)
+        self.run_program("run --test-count 40 -- ./bank", 1)
         self.run_program("shrink --output small.jsonl", 1)
         [hold] = [op[5] for op in self.lines("small.jsonl")[1:] if op[3] == "hold-thread"]
         return hold
@@ -113,7 +115,6 @@ class Languages(Holds):
 
     def test_rust(self) -> None:
         self.compile("rustc -O -g bank.rs", IN_RUST)
-        self.variables["RUST_BACKTRACE"] = "0"  # One takes ten times as long as the run.
         self.assertIn("`bank::deposit` (bank.rs:3)", self.needed_hold()[5])
 
     def test_a_correct_program_passes(self) -> None:

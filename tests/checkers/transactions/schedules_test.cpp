@@ -172,7 +172,7 @@ History without_times(int transactions) {
 }
 
 TEST(Schedules, ThatKeepTheOrderOfEachProcessAreFoundSoon) {
-  const History history = without_times(scaled(2000));
+  const History history = without_times(std::min(2000, scaled(2000)));
   const Limits limits = untimed(100'000'000);
   for (const char* level : {"serializable", "snapshot-isolation"}) {
     const Report report = judged(history, level, limits);

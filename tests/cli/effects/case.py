@@ -31,7 +31,7 @@ class Case:
     options: dict = field(default_factory=dict)  # They are under test if there is no step.
     file: dict = field(default_factory=dict)  # further keys of the scenario
     observable: set = field(default_factory=lambda: EVERYWHERE)  # Elsewhere `check` sees nothing.
-    is_portable: bool = False  # No code of an environment matters that other cases leave out.
+    is_portable: bool = False  # Other cases cover all of the environment's code that it uses.
     is_random: bool = False  # There is no scenario, and `file` has options of the command line.
 
 
@@ -45,7 +45,7 @@ def step(verb, steps=None, **fields):
 
 
 def look(number=0, via="all"):
-    """Returns steps in which the nodes show their state and their links; see probe/node.c."""
+    """Returns steps in which the nodes show their state and their links; see probe_node.py."""
     where = {"key": 1000 + number, "via": via}
     return [Either(step("read", **where), write(1000 + number, **where)), wait(f"{LOOK_MS}ms")]
 

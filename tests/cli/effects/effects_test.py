@@ -1,11 +1,9 @@
 """Whatever a test asks for has its effect, is refused, or makes the run unknown.
 
 The tables of steps, fields, faults, options and environments come from the program, and each entry
-needs a case. Every case runs in every environment. Where runs repeat exactly, it also runs without
+needs a case. Every case runs in every environment, but the portable ones run over SSH and in
+containers only in a long run (see effort.py). Where runs repeat exactly, a case also runs without
 its step, and without each of the fields that it tests, to show that its check can fail.
-
-Only a long run (see effort.py) tries the portable cases over SSH and in containers, and repeats
-in virtual time those weakened cases whose checks have failed in the simulator already.
 
 usage: effects_test.py [TEST] PROGRAM
 """
@@ -22,6 +20,7 @@ from concurrent.futures import ThreadPoolExecutor
 from dataclasses import replace
 from pathlib import Path
 
+import probe_node
 from case import EVERYWHERE, PACKETS, Either, step
 from cases import CASES
 from observed import FIRST_KEY, ProbedRun, SimulatedRun
@@ -150,14 +149,6 @@ def weakened(case):
     return [replace(case, step=other) for other in [{}, *fewer]]
 
 
-def controls_of(cases):
-    return [(case, control) for case in selected(cases) for control in weakened(case)]
-
-
-def fails_in_simulator(case):
-    return "sim" in case.works & case.observable and not try_case(case, "sim")[1]
-
-
 class Tables(unittest.TestCase):
     maxDiff = None
 
@@ -200,8 +191,8 @@ class Effects(unittest.TestCase):
         cls.probe = Path(folder.name, "probe")
         cls.probe.mkdir()
         shutil.copy(HERE / "probe/target.json", cls.probe)
-        subprocess.run(["cc", "-w", "-pthread", HERE / "probe/node.c", "-o", cls.probe / "node"],
-                       check=True)
+        subprocess.run(["cc", "-w", "-pthread", "-o", cls.probe / "node", "-x", "c", "-"],
+                       input=probe_node.SOURCE, text=True, check=True)
 
     def need(self, environment):
         if not has_environment(PROGRAM, environment):
@@ -218,7 +209,8 @@ class Effects(unittest.TestCase):
                 self.assertTrue(is_seen, said)
                 self.assertIn(code, (0, 1) if case.code is None else (case.code,), said)
 
-    def check_controls(self, environment, controls):
+    def check_controls(self, environment, cases):
+        controls = [(case, control) for case in selected(cases) for control in weakened(case)]
         outcomes = try_all(environment, [control for _, control in controls], 2)
         for (whole, case), (_, is_seen, said) in zip(controls, outcomes):
             with self.subTest(name_of(whole), weakened=case.step):
@@ -226,15 +218,14 @@ class Effects(unittest.TestCase):
 
     def test_sim(self):
         self.check_effects("sim", 2)
-        self.check_controls("sim", controls_of(case for case in CASES + RANDOM_CASES
-                                               if "virtual" not in case.works))
+        self.check_controls("sim", [case for case in CASES + RANDOM_CASES
+                                    if "virtual" not in case.works])
 
     def test_virtual(self):
         self.need("virtual")
         self.check_effects("virtual", 2)
-        controls = controls_of(case for case in CASES + RANDOM_CASES if "virtual" in case.works)
-        self.check_controls("virtual", [(case, control) for case, control in controls
-                                        if IS_LONG_RUN or not fails_in_simulator(control)])
+        self.check_controls("virtual", [case for case in CASES + RANDOM_CASES
+                                        if "virtual" in case.works])
 
     def test_local(self):
         self.need("local")

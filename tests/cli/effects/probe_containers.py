@@ -1,4 +1,5 @@
 """Runs the probe's nodes in containers, on a Docker daemon of the test's own."""
+import time
 
 SUBNET = "10.97.1"
 NAMES = ["probe-n1", "probe-n2", "probe-n3"]
@@ -19,7 +20,18 @@ class ProbeContainers:
             daemon.docker("run", "--detach", f"--name={name}", "--network=probe", f"--ip={address}",
                           "--workdir=/data", *mounts, "true:test", self.node, name[-2:],
                           ",".join(ADDRESSES))
+        self.wait_until_up()
+
+    def send(self, command, check):
+        return self.daemon.run(self.node, "admin", ",".join(ADDRESSES), command, check=check)
+
+    def wait_until_up(self):
+        deadline = time.monotonic() + 60
+        while self.send("ping/all", check=time.monotonic() > deadline).returncode != 0:
+            time.sleep(0.02)
 
     def reset(self):
         """Lets the nodes start again without data. It fails if a run has left one down."""
-        self.daemon.run(self.node, "admin", ",".join(ADDRESSES), "reset/all")
+        self.wait_until_up()
+        self.send("reset/all", check=True)
+        self.wait_until_up()

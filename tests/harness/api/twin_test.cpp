@@ -24,7 +24,7 @@ std::string text_of(const History& history) {
 
 // A finding says more than that the history has no order, since twins begin with the run's state.
 TEST(Twin, AgreesWithBruteForce) {
-  const int histories = scaled(2'000);
+  const int histories = scaled(3'000);
   int invalid = 0;
   int found = 0;
   int undecided = 0;

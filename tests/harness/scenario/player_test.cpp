@@ -36,15 +36,16 @@ std::vector<std::string> faults_of(const RunInMemory& run) {
   return faults;
 }
 
-// Returns how many scenarios the plan could play. Calls with a `turn` take turns at playing them.
+// Returns how many scenarios the plan could play. With a `turn`, it plays only every third one,
+// unless this is a long run.
 int expect_valid_catalogue(const TestPlan& base, std::optional<int> turn = std::nullopt) {
-  int played = 0;
+  int playable = 0;
   for (const ShippedFile& file : shipped_files()) {
     if (!file.is_in_catalogue()) continue;
     const TestPlan plan = plan_with(file.text, base);
     if (find_obstacle(require(read_scenario(file.text)), plan)) continue;
-    ++played;
-    if (turn && (played + *turn) % 3 >= scaled(1)) continue;
+    ++playable;
+    if (turn && (playable + *turn) % 3 >= scaled(1)) continue;
     const RunInMemory run = run_in_memory(plan);
     SCOPED_TRACE(plan.name() + " " + std::string(file.name) + " " + std::to_string(plan.seed));
     // A short scenario may have no read between two writes, which that workload needs.
@@ -55,7 +56,7 @@ int expect_valid_catalogue(const TestPlan& base, std::optional<int> turn = std::
     const Schedule schedule = schedule_of(run.history, Aims::as_given);
     EXPECT_TRUE(run_in_memory(plan, &schedule).history == run.history);
   }
-  return played;
+  return playable;
 }
 
 TEST(Catalogue, IsValidOnCorrectSystemsAndReplaysFromItsSchedule) {

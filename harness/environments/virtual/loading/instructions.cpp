@@ -336,6 +336,7 @@ std::vector<Unrepeatable> find_unrepeatable(Code code) {
     Unrepeatable found;
     if (look(code, at, found) && is_meant(code, found)) all.push_back(found);
   };
+  // These are all second bytes that look() accepts after 0x0f.
   std::ranges::for_each(find_pairs(code, 0x0f, {0x01, 0x31, 0xa2, 0xc7}), add);
   const std::string_view bytes(reinterpret_cast<const char*>(code.data()), code.size());
   for (auto at = bytes.find('\xf3'); at < bytes.size(); at = bytes.find('\xf3', at + 1)) add(at);

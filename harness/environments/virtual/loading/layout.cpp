@@ -36,7 +36,8 @@ std::vector<std::uint64_t> words_until_zero(const Tracee& thread, std::uint64_t 
     while (i >= words.size()) {
       const std::size_t known = words.size();
       const std::uint64_t next = at + known * kWord;
-      words.resize(known + (kPage - next % kPage) / kWord);  // They stay zero if it is gone.
+      // The words stay zero if the process has ended.
+      words.resize(known + (kPage - next % kPage) / kWord);
       thread.read(next, &words[known], (words.size() - known) * kWord);
     }
     if (words[i] != 0) continue;

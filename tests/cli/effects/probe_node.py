@@ -1,12 +1,15 @@
-// A node that logs what it experiences, as lines of JSON. The registers are on n1 alone. It is
-// written in C, since the test starts it thousands of times.
-//
-// A write of a value from 1000 up is a *look*, and changes nothing: the node tries its disk, reads
-// its clocks, and sends numbered datagrams to the other members, which log their arrival. After a
-// write of 77, commands of the operator wait for a write of 9.
-//
-// usage: node NAME ADDRESSES
-//        node admin ADDRESSES COMMAND/ARGUMENT    fails unless all these nodes take the command
+"""A node that logs what it experiences, as lines of JSON. The registers are on n1 alone. It is
+written in C, since the test starts it thousands of times.
+
+A write of a value from 1000 up is a *look*, and changes nothing: the node tries its disk, reads
+its clocks, and sends numbered datagrams to the other members, which log their arrival. After a
+write of 77, commands of the operator wait for a write of 9.
+
+usage: node NAME ADDRESSES
+       node admin ADDRESSES COMMAND/ARGUMENT    fails unless all these nodes take the command
+"""
+
+SOURCE = r"""
 #define _GNU_SOURCE
 #include <arpa/inet.h>
 #include <errno.h>
@@ -50,7 +53,7 @@ static int bound(int type, int port) {
   const int one = socket(AF_INET, type | SOCK_CLOEXEC, 0);
   setsockopt(one, SOL_SOCKET, SO_REUSEADDR, &(int){1}, sizeof(int));
   if (type == SOCK_DGRAM) setsockopt(one, SOL_SOCKET, SO_RCVBUF, &(int){1 << 20}, sizeof(int));
-  if (bind(one, &address, sizeof address) != 0 || (type == SOCK_STREAM && listen(one, 64) != 0)) {
+  if (bind(one, (void*)&address, sizeof address) || (type == SOCK_STREAM && listen(one, 64))) {
     perror("bind");
     exit(1);
   }
@@ -63,7 +66,7 @@ static int connected(const char* host, int port, struct timeval patience) {
   const int one = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
   setsockopt(one, SOL_SOCKET, SO_SNDTIMEO, &patience, sizeof patience);
   setsockopt(one, SOL_SOCKET, SO_RCVTIMEO, &patience, sizeof patience);
-  if (connect(one, &address, sizeof address) == 0) return one;
+  if (connect(one, (void*)&address, sizeof address) == 0) return one;
   close(one);
   return -1;
 }
@@ -131,7 +134,7 @@ static int take_notes(void) {
 // It fails if the network is not up yet, or if a packet rule refuses the datagram.
 static void send_datagram(int peer, const char* text) {
   const struct sockaddr_in address = address_of(addresses[peer], kDatagrams);
-  if (peer != me) sendto(datagrams, text, strlen(text), 0, &address, sizeof address);
+  if (peer != me) sendto(datagrams, text, strlen(text), 0, (void*)&address, sizeof address);
 }
 
 static void look(int number) {
@@ -328,3 +331,4 @@ int main(int count, char** words) {
     spawn(serve, accept4(listener, NULL, NULL, SOCK_CLOEXEC));
   }
 }
+"""
