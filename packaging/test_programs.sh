@@ -73,6 +73,22 @@ prepare_fidelity() {
   install_optional "libpython$version-testsuite" || say "$obstacle"
 }
 
+prepare_mutants() {  # `bench mutants` needs some Go, and downloads a newer one if that is too old.
+  absent=$(command -v go >/dev/null || echo golang-go ca-certificates)
+  command -v python3 >/dev/null || absent="$absent python3"
+  [ -n "$absent" ] || return 0
+  : >"$log"
+  install_optional $absent || die 254 "bench mutants needs Go and Python; $obstacle"
+}
+
+prepare_cost() {
+  absent=$(command -v perf >/dev/null || echo linux-perf)
+  command -v python3 >/dev/null || absent="$absent python3"
+  [ -n "$absent" ] || return 0
+  : >"$log"
+  install_optional $absent || die 254 "bench cost needs perf and Python; $obstacle"
+}
+
 # `selftest --releases` builds releases with Go, Maven and pip. Their targets name other packages.
 prepare_releases() {
   : >"$log"
