@@ -21,7 +21,7 @@ CODE_SUFFIXES = (".py", ".sh", ".cpp", ".hpp")
 TREE_READER = "tidy_test"  # the program that checks the style of all files
 
 
-@dataclass(frozen=True)
+@dataclass(frozen=True, eq=False)  # Two tests may have the same name.
 class Test:
     name: str
     program: str  # the name of its program in bin/, or empty for a script

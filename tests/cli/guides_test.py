@@ -117,7 +117,7 @@ class Guides(Manual):
             self.assertIn(self.shell(PREPARED_BY[command]).returncode, CODES.values())
         # A search gets a second of CPU, which a busy machine does not shorten.
         budget = " --cpu 1 --jobs 1" if re.search("campaign .*--target", command) else ""
-        # nightly_test.py tests random seeds.
+        # A fixed seed keeps this test repeatable, and ten seeds are enough to show a bug.
         seeded = command.replace("--seed random", "--seed 1").replace("1-100 --keep", "1-10 --keep")
         ended = self.shell(COMPLETED.get(command, seeded) + budget)
         codes = OTHER_CODES.get(command, [CODES.get(verdict_in(lines), 0)])
