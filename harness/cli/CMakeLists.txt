@@ -39,6 +39,7 @@ faultline_library(faultline_cli COLD SOURCES
   campaign/campaign_report.cpp
   campaign/campaign_screen.cpp
   campaign/campaign_session.cpp
+  campaign/campaign_shrinking.cpp
   campaign/machine_rights.cpp
   catalogue.cpp
   check_output.cpp
@@ -70,17 +71,22 @@ faultline_library(faultline_cli COLD SOURCES
   commands/trial_command.cpp
   commands/verify_command.cpp
   completion_words.cpp
+  doctor_rows.cpp
   event_output.cpp
   explain_output.cpp
+  fix_replay.cpp
   full_registry.cpp
   jobs/job_file.cpp
   jobs/job_template.cpp
   jobs/packed_files.cpp
   model_option.cpp
   reading_options.cpp
+  replay_output.cpp
   run/seed_groups.cpp
   run/users_command.cpp
-  shrink_output.cpp
+  shrink/shrink_files.cpp
+  shrink/shrink_job.cpp
+  shrink/shrink_output.cpp
   ${job_texts}
   LINK faultline_first faultline_doctor faultline_explain faultline_serve)
 target_link_libraries(faultline_cli PRIVATE faultline_libarchive)

@@ -64,6 +64,7 @@ void print_known_bugs(const Judgement& judgement, const TestPlan& plan) {
 void print_next_steps(const Report& report, const TestPlan& plan, const RunDirectory& run) {
   if (!plan.is_in_virtual_time()) return;
   const std::string place = shell_word(run.path().string());
+  if (plan.failed_with.empty()) fmt::print("  shrink   {}\n", own_command("shrink " + place));
   // A node that does not come back is found long after the crash that a debugger should see.
   const auto crash = std::ranges::find(report.findings, run_kind::kNodeCrashed, &Finding::kind);
   const auto shown = crash != report.findings.end() ? crash : report.findings.begin();

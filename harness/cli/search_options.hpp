@@ -19,10 +19,10 @@ void add_known_failures_option(std::optional<std::string>& file, Command& comman
 // All functions throw UsageError if an option has a wrong value. `tests` has one plan of each test
 // whose runs a seed decides.
 struct SearchOptions {
-  CheckpointOptions checkpoints;
-  std::optional<std::string> jobs;
-  std::optional<std::string> runs_per_start;
-  std::optional<std::string> tree;  // It is accepted for the scripts that have it.
+  CheckpointOptions checkpoints = {};
+  std::optional<std::string> jobs = {};
+  std::optional<std::string> runs_per_start = {};
+  std::optional<std::string> tree = {};  // It is accepted for the scripts that have it.
 
   void add_to(Command& command);
 

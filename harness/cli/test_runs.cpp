@@ -7,6 +7,7 @@
 #include <boost/algorithm/string/erase.hpp>
 #include <chrono>
 #include <functional>
+#include <map>
 #include <nlohmann/json.hpp>
 #include <string_view>
 #include <utility>
@@ -20,6 +21,7 @@
 #include "harness/core/tools/standard_output.hpp"
 #include "harness/failures/accepted_failures.hpp"
 #include "harness/plan/environment_traits.hpp"
+#include "harness/recordings/failure_files.hpp"
 #include "harness/registry/registry.hpp"
 #include "harness/report/content/report_json.hpp"
 #include "harness/search/sources/seed_search.hpp"
@@ -178,6 +180,16 @@ class TestRuns {
     if (last_) series_.print_places(*last_, command_of_series());
   }
 
+  // `replay` needs the rate to say that a bug is gone. A user may have picked the first seed
+  // because it fails, so a failure of that one does not count.
+  void record_rate(const ScheduleRuns& test, const RunFailures& failures) {
+    const bool is_picked = seeds_.listed ? seeds_.listed->size() == 1
+                                         : options_.schedule || options_.plan.is_typed("--seed");
+    tried_ += test.done;
+    if (failures.all.empty() || (is_picked && tried_ == 1)) return;
+    store_failure_rate(test.decisive.run, {++failed_[failures.all.front().line], tried_});
+  }
+
   // Returns whether the next run may follow.
   bool see(const ScheduleRuns& test) {
     const Judgement& judgement = test.decisive.judgement;
@@ -185,6 +197,7 @@ class TestRuns {
     const RunFailures failures = failures_of(test.plan, judgement.report);
     const bool is_known =
         accepted_.accept(subject_of(test.plan.target, test.plan.workload), verdict, failures);
+    record_rate(test, failures);
     const Outcome outcome{is_known ? Verdict::valid : verdict, judgement.meets_requirements()};
     rules_.add(rule_coverage_of(judgement.report));
     series_.add(test.plan.seed, outcome, is_known);
@@ -233,6 +246,8 @@ class TestRuns {
   std::optional<RunDirectory> last_;
   int whole_ = 0;         // So many tests had all of their runs.
   bool is_over_ = false;  // No further run is needed.
+  int tried_ = 0;         // the number of runs
+  std::map<std::string, int> failed_;  // the number of runs with each failure
   bool is_time_up_ = false;
   bool has_shown_violation_ = false;
   std::vector<RunResult> runs_;  // for the files

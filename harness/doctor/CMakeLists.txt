@@ -10,6 +10,7 @@ faultline_library(faultline_doctor COLD SOURCES
   protocol_trial.cpp
   stated_trial.cpp
   target_trial.cpp
+  trial_run.cpp
   trial_samples.cpp
   virtual_trial.cpp
   LINK faultline_sessions)

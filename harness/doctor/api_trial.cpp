@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <fstream>
 
 #include "harness/api/answer_check.hpp"
 #include "harness/api/compare/cluster.hpp"
@@ -12,17 +13,19 @@
 #include "harness/core/node_numbering.hpp"
 #include "harness/core/tools/interruption.hpp"
 #include "harness/core/tools/utf8.hpp"
-#include "harness/doctor/diagnosis.hpp"
 #include "harness/registry/api_targets.hpp"
 #include "harness/registry/target_folders.hpp"
+#include "harness/scenario/scenario.hpp"
 
 namespace faultline::doctor {
 namespace {
 
 class ApiTrial {
  public:
-  ApiTrial(const TargetEntry& entry, const TestPlan& plan, Environment& environment)
-      : entry_(entry),
+  ApiTrial(const TargetEntry& entry, const TestPlan& plan, Environment& environment,
+           TrialRows& rows)
+      : rows_(rows),
+        entry_(entry),
         plan_(plan),
         environment_(environment),
         clock_(environment.clock()),
@@ -33,7 +36,7 @@ class ApiTrial {
     driver_ = api::make_driver(setup_, environment, *target_);
   }
 
-  Task<std::vector<local::Finding>> run() {
+  Task<> run(std::string directory) {
     co_await compare("nodes");
     for (int round = 0; round < (is_bundled_ ? 1 : 2); ++round) {
       co_await send_calls();
@@ -42,7 +45,7 @@ class ApiTrial {
       co_await write_once();
       if (watches) co_await watch_idle_cluster();
       // Without `settle`, further comparisons would take data for noise.
-      if (!missing_in(findings_).empty()) break;
+      if (is_restless_) break;
       co_await compare("nodes");
       if (is_bundled_) break;
       co_await compare("leaders");
@@ -51,23 +54,64 @@ class ApiTrial {
     report_calls();
     report_comparisons();
     if (const std::string how = death(); !how.empty()) {
-      findings_.push_back(
-          {"api nodes", false, how,
-           R"(this may be a bug; if a call stops a node by design, add it to "leave_out")",
-           !is_bundled_});
+      rows_.add(local::Finding{
+          "api nodes", false, how,
+          R"(this may be a bug; if a call stops a node by design, add it to "leave_out")",
+          !is_bundled_});
     }
-    co_return std::move(findings_);
+    if (is_bundled_ || (!has_failed_ && death().empty())) co_return;
+    const scenario::Scenario calls{.steps = with_comparison(std::move(steps_)), .is_lenient = true};
+    std::ofstream(directory + "/" + kTrialCallsFile) << to_yaml(calls);
   }
 
  private:
   static constexpr int kMaxTimeouts = 2;
 
+  // Returns how a node has ended or has stopped being ready, or an empty text.
   std::string death() const {
     for (NodeId node = 0; node < plan_.nodes; ++node) {
       const std::string how = launching_.death(node);
-      if (!how.empty()) return fmt::format("{} {}; see its log", node_name(node), how);
+      if (!how.empty())
+        return fmt::format("{} {}{}; see its log", node_name(node), how, last_call_);
     }
-    return "";
+    return stopped_;
+  }
+
+  // The steps end with the first failure, since the later ones add nothing to it.
+  void add_step(scenario::Step step) {
+    if (!has_failed_) steps_.push_back(std::move(step));
+  }
+
+  void add_call(const std::string& name, const Value& arguments, const std::string& label,
+                const std::string& via) {
+    scenario::Step step{"call", {{"value", name}}};
+    if (arguments != Value("{}")) step.fields.push_back({"with", arguments});
+    if (!label.empty()) step.fields.push_back({"as", label});
+    if (!via.empty() && layout_.nodes_with_clients > 1) step.fields.push_back({"via", via});
+    add_step(std::move(step));
+  }
+
+  static std::vector<scenario::Step> with_comparison(std::vector<scenario::Step> steps) {
+    if (steps.empty() || steps.back().verb != "compare") steps.push_back({"compare"});
+    return steps;
+  }
+
+  Task<> wait_until(Time time) {
+    const Duration ms = (time - clock_.now()) / kMillisecond;
+    if (ms > 0) add_step({"await", {{"time", fmt::format("{}ms", ms)}}});
+    co_await sleep_until(clock_, time);
+  }
+
+  // Only a question right after a call can tell which call has stopped a node.
+  Task<> await_ready(NodeId node) {
+    const Time deadline = clock_.now() + setup_.recovery_bound;
+    std::string why = co_await readiness_->why_not_ready(node);
+    while (!why.empty() && death().empty() && clock_.now() < deadline) {
+      co_await sleep_until(clock_, clock_.now() + kSecond / 4);
+      why = co_await readiness_->why_not_ready(node);
+    }
+    if (!why.empty() && death().empty())
+      stopped_ = printable(fmt::format("{} is not ready{}: {}", node_name(node), last_call_, why));
   }
 
   void record(Op event) {
@@ -109,16 +153,21 @@ class ApiTrial {
     });
     ProcessPower& processes = *environment_.powers().processes;
     processes.pause(follower);
+    add_step({"pause", {{"nodes", node_name(follower)}}});
+    is_paused_ = true;
     co_await environment_.settled();
     const std::int64_t writes = std::clamp(4 * std::ssize(succeeded_), 20L, 400L);
     for (int i = 0, timeouts = 0; i < writes && timeouts < kMaxTimeouts; ++i) {
       const api::Call& in_turn = setup_.api->calls[i % setup_.api->calls.size()];
       const Op op = in_turn.is_read ? mix_.draw_write(rng_) : mix_.draw(in_turn, rng_);
-      if (timeouts_[api::CallOp::of(op)->name] >= kMaxTimeouts) continue;
+      if (timeouts_[api::CallOp::of(op)->name] >= kMaxTimeouts || !death().empty()) continue;
       const Op done = co_await send(op, via);
       if (done.error == kTimeout) ++timeouts;
     }
-    co_await sleep_until(clock_, clock_.now() + kSecond);
+    co_await wait_until(clock_.now() + kSecond);
+    add_step({"restart", {{"nodes", node_name(follower)}}});
+    add_step({"await", {{"ready"}}});
+    is_paused_ = false;
     api::Cluster cluster(environment_, *target_, setup_.recovery_bound, interrupted);
     co_await cluster.restart(follower);
     co_await cluster.await_health();
@@ -126,7 +175,7 @@ class ApiTrial {
 
   // The comparisons need a success after the last write with an unknown outcome.
   Task<> write_once() {
-    for (int i = 0; i < 10 * layout_.nodes_with_clients; ++i) {
+    for (int i = 0; i < 10 * layout_.nodes_with_clients && death().empty(); ++i) {
       const Op op = mix_.draw_write(rng_);
       const Op done = co_await send(op, i % layout_.nodes_with_clients);
       if (done.type == OpType::ok) break;
@@ -137,8 +186,16 @@ class ApiTrial {
     const std::unique_ptr<Client> client = driver_->connect(node);
     op.process = node;
     record(op);
+    const api::CallOp call = *api::CallOp::of(op);
+    add_call(call.name, call.value().list()[1], call.label, node_name(node));
     const Op done = co_await client->invoke(op);
     record(done);
+    const bool is_read = std::ranges::find(setup_.api->calls, call.name, &api::Call::name)->is_read;
+    const bool has_answer = done.type == OpType::ok || done.error == kRefusedCall;
+    if (!is_read || !has_answer) last_call_ = " after the call " + call.name;
+    // A process may end a moment after it has closed its connections.
+    if (!has_answer) co_await sleep_until(clock_, clock_.now() + 50 * kMillisecond);
+    if (readiness_ && !is_read && !is_paused_ && !is_bundled_) co_await await_ready(node);
     co_return done;
   }
 
@@ -152,24 +209,36 @@ class ApiTrial {
     op.process = kNemesis;
     const Op done = co_await driver_->compare(op);
     record(done);
+    if (death().empty() || std::string_view(occasion) != "nodes") last_call_.clear();
+    const api::Outcome outcome = api::Outcome::of(done).value_or(api::Outcome());
+    const bool has_written = std::ranges::count(history_, kApiCall, &Op::f) > 0;
+    const bool has_failed = has_written && (!outcome.anomalies.empty() || !done.error.empty());
+    // Another run may not choose the same reads by itself.
+    if (has_failed && !outcome.anomalies.empty())
+      add_call(outcome.anomalies[0].call, outcome.anomalies[0].drawn_arguments, "", "");
+    if (has_written) add_step({"compare", {{"across", occasion}}});
+    has_failed_ |= has_failed;
+    report(outcome, has_written);
   }
 
   Task<> watch_idle_cluster() {
     const Time written = clock_.now();
     for (const int seconds : {0, 15, 70}) {
-      co_await sleep_until(clock_, written + seconds * kSecond);
+      if (!death().empty()) break;
+      co_await wait_until(written + seconds * kSecond);
       co_await compare("nodes");
       const auto all = api::Outcome::of(history_.back()).value_or(api::Outcome()).expired;
       const std::set<std::string> expired(all.begin(), all.end());
       if (expired.empty()) continue;
-      findings_.push_back(
-          {"api at rest", false,
-           fmt::format("the answers of {} have changed by themselves", fmt::join(expired, ", ")),
-           fmt::format(R"(if the system retries work or expires things, set "settle": {}, or give )"
-                       R"(them long lives in "arguments"; if a field counts time, list it in )"
-                       R"("varies")",
-                       (clock_.now() - written) / kSecond),
-           true});
+      is_restless_ = true;
+      rows_.add(local::Finding{
+          "api at rest", false,
+          fmt::format("the answers of {} have changed by themselves", fmt::join(expired, ", ")),
+          fmt::format(R"(if the system retries work or expires things, set "settle": {}, or give )"
+                      R"(them long lives in "arguments"; if a field counts time, list it in )"
+                      R"("varies")",
+                      (clock_.now() - written) / kSecond),
+          true});
     }
   }
 
@@ -188,18 +257,20 @@ class ApiTrial {
       failed.push_back(fmt::format("{} never succeeded; the last answer was {}", call.name,
                                    count.sent > 0 ? count.last_error : "none"));
     }
-    findings_.push_back({"api calls", has_read && has_written,
-                         fmt::format("{} of {} succeeded:{}", shares.size() - failed.size(),
-                                     shares.size(), fmt::join(shares, ",")),
-                         R"(a read and a write must succeed; check "port", "base" and "headers")",
-                         true});
-    if (!failed.empty()) {
-      findings_.push_back(
-          {kApiArgumentsStep, false, fmt::format("{}", fmt::join(failed, "\n      ")),
-           R"(give such a call values in "arguments", or add it to "leave_out")", false});
+    rows_.add(local::Finding{
+        "api calls", has_read && has_written,
+        fmt::format("{} of {} succeeded:{}", shares.size() - failed.size(), shares.size(),
+                    fmt::join(shares, ",")),
+        death().empty() ? R"(a read and a write must succeed; check "port", "base" and "headers")"
+                        : "the trial has ended early; see 'api nodes'",
+        true});
+    if (!failed.empty() && death().empty()) {
+      rows_.add(local::Finding{
+          kApiArgumentsStep, false, fmt::format("{}", fmt::join(failed, "\n      ")),
+          R"(give such a call values in "arguments", or add it to "leave_out")", false});
     }
     for (const api::UnusableCall& call : setup_.api->unusable)
-      findings_.push_back({"api unused", true, printable(call.name + ": " + call.why)});
+      rows_.add(local::Finding{"api unused", true, printable(call.name + ": " + call.why)});
   }
 
   void report_comparisons() {
@@ -210,34 +281,31 @@ class ApiTrial {
       noise["it is in 'varies'"].push_back(field);
     for (const std::string& field : setup_.api->noise.unordered)
       noise["it is in 'unordered'"].push_back(field);
-    bool has_written = false;
     for (const Op& event : history_) {
-      has_written |= event.f == kApiCall;
       const std::optional<api::Outcome> outcome = api::Outcome::of(event);
       if (!outcome) continue;
       answers += outcome->answers;
       for (const auto& [field, why] : outcome->noise)
         noise[why].push_back(field.starts_with("* ") ? field.substr(2) : field);
-      report(*outcome, has_written);
       if (event.error.empty()) {
         occasions.insert(occasion_of(event));
       } else {
-        findings_.push_back({"api " + occasion_of(event), false, event.error.name(),
-                             "see the logs; a call may have harmed the cluster", false});
+        rows_.add(local::Finding{"api " + occasion_of(event), false, event.error.name(),
+                                 "see the logs; a call may have harmed the cluster", false});
       }
     }
     for (const auto& [why, fields] : noise) {
-      findings_.push_back({"api noise", why != api::kMayExpire,
-                           printable(fmt::format("{}: {}", fmt::join(fields, ", "), why)),
-                           why == api::kMayExpire
-                               ? R"(if nothing expires during a run, list such a call in "data")"
-                               : "",
-                           false});
+      rows_.add(local::Finding{
+          "api noise", why != api::kMayExpire,
+          printable(fmt::format("{}: {}", fmt::join(fields, ", "), why)),
+          why == api::kMayExpire ? R"(if nothing expires during a run, list such a call in "data")"
+                                 : "",
+          false});
     }
-    findings_.push_back({"api compared", answers > 0,
-                         fmt::format("{} answers ({})", answers, fmt::join(occasions, ", ")),
-                         "at least one read must be answered, and must not be in \"varies\"",
-                         true});
+    rows_.add(local::Finding{"api compared", answers > 0,
+                             fmt::format("{} answers ({})", answers, fmt::join(occasions, ", ")),
+                             "at least one read must be answered, and must not be in \"varies\"",
+                             true});
   }
 
   // A call gets one row for each list that its fields would belong in.
@@ -250,23 +318,23 @@ class ApiTrial {
     for (const auto& [key, anomalies] : groups) {
       std::vector<std::string> fields;
       for (const api::Anomaly* const one : anomalies) fields.push_back(printable(one->field()));
-      const std::string remedy = fmt::format(
-          R"({} {}add "{}" to "{}")",
-          has_written
-              ? R"(this may be a bug, which a test would show. If the nodes only need longer to )"
-                R"(agree, raise "settle"; if the field is not data,)"
-              : "no call had written yet, so",
-          anomalies.front()->path == "status" && !has_written
-              ? R"(list a follower's status in "fail", or )"
-              : "",
-          fmt::join(fields, R"(", ")"), key.second);
-      findings_.push_back(
-          {"api " + key.first, false, api::describe(*anomalies.front()),
-           is_bundled_ ? "this is likely a bug of the system; see its README" : remedy,
-           !is_bundled_});
+      const std::string remedy =
+          fmt::format(R"({} {}add "{}" to "{}")",
+                      has_written ? R"(this may be a bug. If the nodes only need longer to )"
+                                    R"(agree, raise "settle"; if the field is not data,)"
+                                  : "no call had written yet, so",
+                      anomalies.front()->path == "status" && !has_written
+                          ? R"(list a follower's status in "fail", or )"
+                          : "",
+                      fmt::join(fields, R"(", ")"), key.second);
+      rows_.add(local::Finding{
+          "api " + key.first, false, api::describe(*anomalies.front()),
+          is_bundled_ ? "this is likely a bug of the system; see its README" : remedy,
+          !is_bundled_});
     }
   }
 
+  TrialRows& rows_;
   const TargetEntry& entry_;
   const TestPlan& plan_;
   Environment& environment_;
@@ -284,7 +352,13 @@ class ApiTrial {
   History history_;
   std::set<std::string> succeeded_;
   std::map<std::string, int> timeouts_;
-  std::vector<local::Finding> findings_;
+  const std::unique_ptr<ReadinessPower> readiness_ = target_->readiness(environment_);
+  std::vector<scenario::Step> steps_;  // what the trial has done, for a run that can be stored
+  std::string last_call_;              // " after the call trim", if that may have harmed a node
+  std::string stopped_;                // how a node has stopped being ready
+  bool is_paused_ = false;
+  bool is_restless_ = false;  // Answers have changed by themselves.
+  bool has_failed_ = false;   // A comparison after writes has failed.
 };
 
 }  // namespace
@@ -296,13 +370,12 @@ bool is_bundled(const TargetEntry& entry) {
          std::filesystem::equivalent(entry.folder, supplied_folder(entry.name), ignored);
 }
 
-Task<std::vector<local::Finding>> try_api(const TargetEntry& entry, TestPlan plan,
-                                          Environment& environment) {
+Task<> try_api(const TargetEntry& entry, TestPlan plan, Environment& environment,
+               std::string directory, TrialRows& rows) {
   plan.workload = kApiWorkload;
   if (entry.recovery_bound) plan.recovery_bound = entry.recovery_bound(plan);
-  ApiTrial trial(entry, plan, environment);
-  std::vector<local::Finding> findings = co_await trial.run();
-  co_return findings;
+  ApiTrial trial(entry, plan, environment, rows);
+  co_await trial.run(std::move(directory));
 }
 
 }  // namespace faultline::doctor

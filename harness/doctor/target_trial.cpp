@@ -56,36 +56,38 @@ Patience patience_with(const TargetEntry& entry, const TestPlan& plan) {
 
 class Trial {
  public:
-  explicit Trial(const TargetEntry& entry, TestPlan plan)
+  Trial(const TargetEntry& entry, TestPlan plan, ShowRow show)
       : entry_(entry),
         plan_(std::move(plan)),
         parts_(require<UsageError>(assemble(plan_))),
-        limits_(patience_with(entry, plan_)) {}
+        limits_(patience_with(entry, plan_)),
+        rows_(std::move(show)) {}
 
   std::vector<Finding> run(const std::string& directory, bool tries_api) {
     std::error_code ignored;  // The environment reports a directory that is missing.
     std::filesystem::create_directories(directory, ignored);
     require(parts_.environment->prepare(directory));
-    parts_.environment->run(try_all(tries_api));
+    parts_.environment->run(try_all(directory, tries_api));
     return std::move(findings_);
   }
 
  private:
-  Task<> try_all(bool tries_api) {
+  Task<> try_all(std::string directory, bool tries_api) {
     Clock& clock = parts_.environment->clock();
     const Time begin = clock.now();
     const Result<void> started = co_await parts_.target->start(*parts_.environment);
     if (!started) {
-      findings_.push_back(step("start", false, started.error().message, kRemedyOfStart));
+      rows_.add(step("start", false, started.error().message, kRemedyOfStart));
       co_return;
     }
     const std::string count =
         plan_.nodes == 1 ? "1 node is" : fmt::format("{} nodes are", plan_.nodes);
-    findings_.push_back(
-        step("start", true,
-             fmt::format("{} up after {:.1f} s", count, to_seconds(clock.now() - begin)), ""));
+    rows_.add(step("start", true,
+                   fmt::format("{} up after {:.1f} s", count, to_seconds(clock.now() - begin)),
+                   ""));
     up_since_ = clock.now();
     co_await clients_.try_objects();
+    rows_.show_new();
     for (const OwnWorkload& own : entry_.own_workloads) {
       if (entry_.api && own.name == kApiWorkload) continue;
       if (clients_.do_clients_answer() && !death()) co_await try_stated(own);
@@ -98,22 +100,22 @@ class Trial {
     if (!death()) {
       const std::vector<Finding> faults =
           co_await try_own_faults(*parts_.target, *parts_.environment, limits_.election);
-      findings_.insert(findings_.end(), faults.begin(), faults.end());
+      rows_.add(faults);
     }
     if (!entry_.folder.empty() && !death()) co_await sleep_until(clock, begin + kLeastTrial);
     if (const auto died = death()) {
       findings_.front() = step("start", false, died->message, kRemedyOfStart);
     }
     co_await clients_.try_timeout();
+    rows_.show_new();
     if (!entry_.folder.empty() && !death()) co_await try_election();
     if (!entry_.folder.empty() && !death()) co_await try_restarts();
     if (tries_api && entry_.api && !death() && missing_in(findings_).empty()) {
-      const std::vector<Finding> of_api = co_await try_api(entry_, plan_, *parts_.environment);
-      findings_.insert(findings_.end(), of_api.begin(), of_api.end());
+      co_await try_api(entry_, plan_, *parts_.environment, directory, rows_);
     }
     const std::vector<Finding> of_protocol =
         co_await try_protocol({entry_, plan_, parts_, clients_, limits_.election, findings_});
-    findings_.insert(findings_.end(), of_protocol.begin(), of_protocol.end());
+    rows_.add(of_protocol);
   }
 
   // A command that founds or joins a cluster may fail the second time. A search would take that for
@@ -122,11 +124,11 @@ class Trial {
     if (!plan_.is_in_virtual_time() || entry_.survival.excludes("kill")) co_return;
     std::string failure = co_await restart(plan_.nodes - 1);
     if (failure.empty() && plan_.nodes > 1) failure = co_await restart(0);
-    findings_.push_back({"restart", failure.empty(),
-                         failure.empty() ? "a node that was killed comes up again" : failure,
-                         R"(make 'start' work on a node that has its data already; a system that )"
-                         R"(cannot restart needs a "survives" without "kills")",
-                         false});
+    rows_.add(Finding{"restart", failure.empty(),
+                      failure.empty() ? "a node that was killed comes up again" : failure,
+                      R"(make 'start' work on a node that has its data already; a system that )"
+                      R"(cannot restart needs a "survives" without "kills")",
+                      false});
   }
 
   // Returns why the node does not come back, or an empty text.
@@ -156,13 +158,12 @@ class Trial {
     const std::optional<Time> served_since = clients_.served_since();
     const Time end = served_since.value_or(parts_.environment->clock().now());
     if (!clients_.has_failed_at_first() || end - up_since_ < kSecond) return;
-    findings_.push_back(
-        {"ready", false,
-         fmt::format(
-             "nothing says when a node is up, and {} {:.1f} s after it was assumed to be up",
-             served_since ? "the first operation succeeded" : "none had succeeded",
-             to_seconds(end - up_since_)),
-         "add 'ready' to target.json, or tests begin too early", false});
+    rows_.add(Finding{
+        "ready", false,
+        fmt::format("nothing says when a node is up, and {} {:.1f} s after it was assumed to be up",
+                    served_since ? "the first operation succeeded" : "none had succeeded",
+                    to_seconds(end - up_since_)),
+        "add 'ready' to target.json, or tests begin too early", false});
   }
 
   // Returns an error if a node has ended by itself although it seemed to be up.
@@ -187,7 +188,7 @@ class Trial {
       answered.push_back(node);
     }
     const bool is_only_some = !held && !answered.empty();
-    findings_.push_back(
+    rows_.add(
         step("contents", held.has_value(),
              held ? node_name(answered.front()) + " reports its contents" : held.error().message,
              is_only_some
@@ -198,8 +199,8 @@ class Trial {
     if (!held || invariant == nullptr) co_return;
     const std::optional<AssertionMark> mark = co_await invariant->check_invariant();
     const std::string fault = mark ? mark->missing : "no node answered within a second";
-    findings_.push_back(step("always", fault.empty(), fault.empty() ? "it gave a verdict" : fault,
-                             "correct the program in 'always' of 'contents'"));
+    rows_.add(step("always", fault.empty(), fault.empty() ? "it gave a verdict" : fault,
+                   "correct the program in 'always' of 'contents'"));
   }
 
   // Not every system has one, or tells: then faults are aimed at random.
@@ -213,11 +214,11 @@ class Trial {
             ? "use --env virtual, where the messages of the protocol show who leads"
             : "if the system has a leader, describe in 'leader' how to find it, so that faults can "
               "target it. Nodes that name different leaders have not formed one cluster";
-    findings_.push_back({"leader", leader_.has_value(),
-                         leader_       ? node_name(leader_->node) + term
-                         : why.empty() ? "no leader is known"
-                                       : why,
-                         remedy, false});
+    rows_.add(Finding{"leader", leader_.has_value(),
+                      leader_       ? node_name(leader_->node) + term
+                      : why.empty() ? "no leader is known"
+                                    : why,
+                      remedy, false});
   }
 
   // Returns the first leader other than `old`, or nothing if none comes in time.
@@ -240,23 +241,23 @@ class Trial {
       co_return;
     const std::optional<Leader> old = co_await await_leader(std::nullopt, limits_.election);
     if (!old) {
-      findings_.push_back(step("election", false,
-                               "there is no leader any more: " + parts_.target->why_no_leader(),
-                               "check in the logs that the nodes have formed one cluster"));
+      rows_.add(step("election", false,
+                     "there is no leader any more: " + parts_.target->why_no_leader(),
+                     "check in the logs that the nodes have formed one cluster"));
     }
     if (!old || entry_.survival.excludes(kMinorityDown)) co_return;
     const Time begin = environment.clock().now();
     environment.powers().processes->pause(old->node);
     const std::optional<Leader> next = co_await await_leader(old->node, limits_.election);
     environment.powers().processes->resume(old->node);
-    findings_.push_back(
-        {"election", next.has_value(),
-         fmt::format("{} leads {:.1f} s after {} was paused",
-                     next ? node_name(next->node) : "no other node",
-                     to_seconds(environment.clock().now() - begin), node_name(old->node)),
-         R"(check in the logs that all nodes have joined; a system without failover needs a )"
-         R"("survives" without "minority-down")",
-         false});
+    rows_.add(Finding{
+        "election", next.has_value(),
+        fmt::format("{} leads {:.1f} s after {} was paused",
+                    next ? node_name(next->node) : "no other node",
+                    to_seconds(environment.clock().now() - begin), node_name(old->node)),
+        R"(check in the logs that all nodes have joined; a system without failover needs a )"
+        R"("survives" without "minority-down")",
+        false});
   }
 
   // One that does not lead goes, comes back, and leads.
@@ -265,9 +266,9 @@ class Trial {
     const auto power = parts_.target->membership(*parts_.environment);
     if (!power) co_return;
     const std::optional<Membership> members = co_await power->members();
-    findings_.push_back(step("members list", members.has_value(),
-                             members ? names_of(members->voters) : power->why_no_members(),
-                             kRemedyOfMembers));
+    rows_.add(step("members list", members.has_value(),
+                   members ? names_of(members->voters) : power->why_no_members(),
+                   kRemedyOfMembers));
     if (!members || members->voters.size() < 2) co_return;
     NodeId who = members->voters.back();
     if (leader_ && leader_->node == who) who = members->voters.front();
@@ -303,8 +304,8 @@ class Trial {
       if (works || clock.now() >= deadline) break;
       co_await sleep_until(clock, clock.now() + kRetryInterval);
     }
-    findings_.push_back(step(std::string("members ") + name, works,
-                             fmt::format("{}: {}", node_name(who), said), kRemedyOfMembers));
+    rows_.add(step(std::string("members ") + name, works,
+                   fmt::format("{}: {}", node_name(who), said), kRemedyOfMembers));
   }
 
   static std::string names_of(const std::vector<NodeId>& nodes) {
@@ -325,10 +326,10 @@ class Trial {
       const std::vector<Finding> found =
           co_await try_stated_workload(*workload, *client, parts_.environment->clock(),
                                        own.name == plan_.workload, limits_.election);
-      findings_.insert(findings_.end(), found.begin(), found.end());
+      rows_.add(found);
     } catch (const UsageError& wrong) {
-      findings_.push_back(step(own.name + " operations", false, wrong.what(),
-                               "correct the program that prints the operations"));
+      rows_.add(step(own.name + " operations", false, wrong.what(),
+                     "correct the program that prints the operations"));
     }
   }
 
@@ -336,7 +337,8 @@ class Trial {
   const TestPlan plan_;
   Parts parts_;
   const Patience limits_;
-  std::vector<Finding> findings_;
+  TrialRows rows_;
+  std::vector<Finding>& findings_ = rows_.all;
   ClientTrial clients_{entry_, plan_, parts_, limits_, findings_};
   std::optional<Leader> leader_;
   Time up_since_ = 0;  // as the target has it
@@ -360,9 +362,9 @@ TestPlan trial_plan(const std::string& name, const std::vector<std::string>& set
 }
 
 std::vector<Finding> try_target(const TestPlan& plan, const std::string& directory,
-                                bool tries_api) {
+                                const ShowRow& show, bool tries_api) {
   const TargetEntry entry = given_target(plan.target);
-  return Trial(entry, plan).run(directory, tries_api);
+  return Trial(entry, plan, show).run(directory, tries_api);
 }
 
 std::optional<Finding> try_version(const TestPlan& plan) {

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/environments/linux/finding.hpp"
+#include "harness/doctor/trial_rows.hpp"
 #include "harness/registry/registry.hpp"
 
 namespace faultline::doctor {
@@ -18,9 +18,10 @@ TestPlan trial_plan(const std::string& name, const std::vector<std::string>& set
 
 // Tries the target in this process and returns the result of each step, in order; after a failed
 // step that the others need, nothing follows. The logs go into `directory`, which is created.
+// `show` gets each row at once; only that of the start may be corrected later.
 // Throws UsageError if the plan cannot be run.
 std::vector<local::Finding> try_target(const TestPlan& plan, const std::string& directory,
-                                       bool tries_api = true);
+                                       const ShowRow& show, bool tries_api = true);
 
 // Asks a folder for the version of its system. Returns nullopt if the target cannot say one.
 std::optional<local::Finding> try_version(const TestPlan& plan);

@@ -26,6 +26,28 @@ namespace {
 
 // The controller in the virtual world leaves its findings in this file, beside the logs.
 constexpr const char* kTrialFile = "/steps.json";
+// Until then it adds a line to this one for each row.
+constexpr const char* kRowsFile = "/rows.jsonl";
+
+Json row_to_json(const local::Finding& row) {
+  return {{"name", row.name},
+          {"works", row.works},
+          {"detail", row.detail},
+          {"remedy", row.remedy},
+          {"needed", row.needed}};
+}
+
+local::Finding row_from_json(const Json& row) {
+  return {row.at("name"), row.at("works"), row.at("detail"), row.at("remedy"), row.at("needed")};
+}
+
+// Shows the whole lines after the first `offset` bytes, and moves that past them.
+void show_new_rows(const std::string& file, std::streamoff& offset, const ShowRow& show) {
+  std::ifstream rows(file);
+  rows.seekg(offset);
+  for (std::string line; std::getline(rows, line) && !rows.eof(); offset = rows.tellg())
+    show(row_from_json(Json::parse(line)));
+}
 
 std::vector<local::Finding> failed_world(const std::string& why) {
   return {{"virtual world", false, why, "run doctor without --target", true}};
@@ -53,8 +75,8 @@ void warn_of_costly_clients(const virtual_time::VirtualEnd& end) {
 
 }  // namespace
 
-std::vector<local::Finding> try_in_virtual_time(const TestPlan& plan,
-                                                const std::string& directory) {
+std::vector<local::Finding> try_in_virtual_time(const TestPlan& plan, const std::string& directory,
+                                                const ShowRow& show) {
   (void)require<UsageError>(assemble(plan));
   std::error_code ignored;  // The virtual world reports a directory that is missing.
   std::filesystem::create_directories(directory, ignored);
@@ -76,7 +98,11 @@ std::vector<local::Finding> try_in_virtual_time(const TestPlan& plan,
       .mapping = mapping,
       .make_check = std::bind_front(make_protocol_check, mapping->protocol, plan.nodes)};
   for (const std::string& setting : plan.settings) run.arguments.push_back("--set=" + setting);
-  const auto ended = run_in_virtual_time(run, [] { return false; });
+  std::streamoff shown = 0;
+  const auto ended = run_in_virtual_time(run, [&] {
+    show_new_rows(directory + kRowsFile, shown, show);
+    return false;
+  });
   if (!ended) return failed_world(ended.error().message);
   const Json told = Json::parse(std::ifstream(directory + kTrialFile), nullptr, false);
   if (told.is_discarded()) {
@@ -86,8 +112,7 @@ std::vector<local::Finding> try_in_virtual_time(const TestPlan& plan,
   warn_of_costly_clients(*ended);
   std::vector<local::Finding> steps;
   for (const Json& step : told) {
-    steps.push_back({step.at("name"), step.at("works"), step.at("detail"), step.at("remedy"),
-                     step.at("needed")});
+    steps.push_back(row_from_json(step));
     // The API is tried last, when the nodes are known to work in spite of these refusals.
     if (steps.back().works || ended->refusals.empty() ||
         steps.back().name.starts_with(kApiWorkload))
@@ -103,13 +128,11 @@ void control_virtual_trial(const TestPlan& given) {
   use_stored_services(given, directory);
   const TestPlan plan = trial_plan(given.target, given.settings, "virtual");
   Json steps = Json::array();
-  for (const local::Finding& step : try_target(plan, directory)) {
-    steps.push_back({{"name", step.name},
-                     {"works", step.works},
-                     {"detail", step.detail},
-                     {"remedy", step.remedy},
-                     {"needed", step.needed}});
-  }
+  const auto show = [&directory](const local::Finding& row) {
+    std::ofstream(directory + kRowsFile, std::ios::app) << dump_line(row_to_json(row)) << '\n';
+  };
+  for (const local::Finding& step : try_target(plan, directory, show))
+    steps.push_back(row_to_json(step));
   std::ofstream(directory + kTrialFile) << dump_line(steps) << '\n';
 }
 

@@ -5,13 +5,14 @@
 #include <string>
 #include <vector>
 
-#include "harness/environments/linux/finding.hpp"
+#include "harness/doctor/trial_rows.hpp"
 #include "harness/plan/plan.hpp"
 
 namespace faultline::doctor {
 
 // Does what try_target() does. If the virtual world itself fails, the only step says why.
-std::vector<local::Finding> try_in_virtual_time(const TestPlan& plan, const std::string& directory);
+std::vector<local::Finding> try_in_virtual_time(const TestPlan& plan, const std::string& directory,
+                                                const ShowRow& show);
 
 // This is the part inside the virtual world. Only the target and the settings of the plan count.
 void control_virtual_trial(const TestPlan& given);

@@ -2,6 +2,7 @@ faultline_library(faultline_plan COLD SOURCES
   branch.cpp
   dimensions.cpp
   environment_traits.cpp
+  failure_rate.cpp
   fault_mix.cpp
   flag_values.cpp
   odds.cpp

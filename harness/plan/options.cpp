@@ -11,6 +11,7 @@
 #include "harness/core/errors.hpp"
 #include "harness/core/point.hpp"
 #include "harness/core/tools/utf8.hpp"
+#include "harness/plan/failure_rate.hpp"
 #include "harness/plan/flag_values.hpp"
 #include "harness/plan/requirement.hpp"
 
@@ -131,6 +132,12 @@ void read_requirements(const PlanOption& option, const Texts& texts, TestPlan& p
     if (std::ranges::count(plan.requirements, requirement->text) == 0)
       plan.requirements.push_back(requirement->text);
   }
+}
+
+void read_failure_rate(const PlanOption& option, const Texts& texts, TestPlan& plan) {
+  if (!FailureRate::parse(texts.front()))
+    refuse(option.flag, texts.front(), "two numbers, as in '9 of 10 runs'");
+  plan.failed_in = texts.front();
 }
 
 constexpr int kMaxRoundsOfWalk = 1000;
@@ -359,6 +366,11 @@ constexpr PlanOption kPlanOptions[] = {
      "limits for latency, throughput, errors and outages: 'p99(read) < 1s, throughput > 9, errors "
      "< 1%, outage < 5s'",
      read_requirements},
+    {"--failed-with", "failed-with", &TestPlan::failed_with, optional | after_start, promises,
+     "FINDING", "the failure that a regression test was made for; shrink writes this option",
+     read_word},
+    {"--failed-in", "failed-in", &TestPlan::failed_in, optional | after_start, promises, "RATE",
+     "how often that test failed, as in '9 of 10 runs'", read_failure_rate},
 };
 
 }  // namespace

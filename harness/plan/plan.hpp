@@ -104,6 +104,9 @@ struct TestPlan {
   int walk = 0;
   // A lean start also includes more clients, and the programs that answer questions about nodes.
   bool warm_start = false;
+  // The finding that a regression test was made for, and how often it came (failure_rate.hpp).
+  std::string failed_with = {};
+  std::string failed_in = {};
 
   RunKind kind() const {
     return walk > 0 ? RunKind::walk : has_steps() ? RunKind::scenario : RunKind::timed;

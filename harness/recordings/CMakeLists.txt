@@ -1,6 +1,7 @@
 # What `faultline test` needs in the simulator is built first: see harness/cli/CMakeLists.txt.
 faultline_library(faultline_test_files COLD SOURCES
   client_nodes.cpp
+  failure_files.cpp
   full_paths.cpp
   repeat_arguments.cpp
   scenario_file.cpp
@@ -15,6 +16,7 @@ target_compile_definitions(faultline_test_files PUBLIC FAULTLINE_VERSION="${PROJ
 
 faultline_library(faultline_recordings COLD SOURCES
   exported_runs.cpp
+  history_difference.cpp
   recorded_run.cpp
   restored_run.cpp
   run_changes.cpp

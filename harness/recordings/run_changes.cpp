@@ -294,6 +294,17 @@ std::string first_difference_of_files(const std::vector<std::filesystem::path>& 
   return "";
 }
 
+// An installation may put each build into a folder of its own, and leave the old one as it was.
+std::string changed_files(const RunDirectory& recorded, const RunDirectory& replayed) {
+  const std::string files = changed_machine_files(recorded, replayed);
+  if (!files.empty()) return files;
+  const std::map<std::string, std::string> now = files_by_name(replayed.path());
+  for (const auto& [name, state] : files_by_name(recorded.path())) {
+    if (now.contains(name) && now.at(name) != state) return printable(name) + " has changed";
+  }
+  return "";
+}
+
 std::string what_changed(const RunDirectory& recorded, const RunDirectory& replayed) {
   const Json then = require<UsageError>(recorded.read_json(kTestFile));
   const Json now = require(replayed.read_json(kTestFile));
@@ -315,12 +326,12 @@ std::string what_changed(const RunDirectory& recorded, const RunDirectory& repla
     changed += fmt::format("{}the target.json was changed", changed.empty() ? "" : "; ");
   }
   if (changed.empty()) return changed;
-  const std::string files = changed_machine_files(recorded, replayed);
+  const std::string files = changed_files(recorded, replayed);
   return files.empty() ? changed : changed + "; " + files;
 }
 
 std::string why_it_differs(const RunDirectory& recorded, const RunDirectory& replayed) {
-  const std::string files = changed_machine_files(recorded, replayed);
+  const std::string files = changed_files(recorded, replayed);
   std::string sentence = files.empty() ? "" : "Since the recording, " + files;
   for (const RunDirectory* run : {&recorded, &replayed}) {
     const std::string why = why_unrepeatable(*run);
@@ -330,10 +341,8 @@ std::string why_it_differs(const RunDirectory& recorded, const RunDirectory& rep
                        why);
   }
   if (!files.empty()) return sentence;
-  const std::string folder = require(replayed.read_json(kTestFile)).value(kTargetFolder, "");
-  return fmt::format(
-      "Another version of faultline{} produces a different run, or its history was changed",
-      folder.empty() ? "" : ", of the target's programs or of their libraries");
+  return "No change of faultline or of the target's files was found. So the stored history was "
+         "edited, or this is a bug of faultline";
 }
 
 }  // namespace faultline

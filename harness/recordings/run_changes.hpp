@@ -41,6 +41,9 @@ std::string search_path_of_world();
 // of the machine that have changed. Returns "" if the versions and the description are the same.
 std::string what_changed(const RunDirectory& recorded, const RunDirectory& replayed);
 
+// Names the files of the machine that have changed between the two runs, or returns "".
+std::string changed_files(const RunDirectory& recorded, const RunDirectory& replayed);
+
 // Returns the likely reason otherwise, as sentences without the last full stop.
 std::string why_it_differs(const RunDirectory& recorded, const RunDirectory& replayed);
 

@@ -94,6 +94,7 @@ class ScriptedRun final : public Director {
       co_return;
     }
     if (trap_ != nullptr) co_await player_.await_strike(*trap_);
+    co_await player_.record_unplayed(scenario());
     co_await player_.await_clients();
     co_await player_.await_announcements();
     player_.note_unknown_kinds(scenario());

@@ -38,17 +38,23 @@ faultline_library(faultline_searches COLD SOURCES
   campaign/shared_folder.cpp
   campaign/shared_traits.cpp
   engine/shared_budget.cpp
+  regression/fix_check.cpp
   regression/regression.cpp
   regression/regression_search.cpp
   regression/retelling.cpp
+  shrink/call_edits.cpp
+  shrink/draft.cpp
+  shrink/draft_trials.cpp
+  shrink/first_drafts.cpp
   shrink/other_failures.cpp
   shrink/shrink.cpp
   shrink/shrink_beginnings.cpp
-  shrink/shrink_calls.cpp
   shrink/shrink_candidates.cpp
   shrink/shrink_list.cpp
   shrink/shrink_oracle.cpp
   shrink/shrink_search.cpp
+  shrink/shrink_steps.cpp
+  shrink/step_edits.cpp
   sources/command_seeds.cpp
   sources/corpus.cpp
   sources/drawn_runs.cpp

@@ -188,6 +188,15 @@ Result<void> RunDirectory::make_latest() const {
   return point_latest(folder.parent_path(), folder.filename() / path_.filename(), link_name);
 }
 
+Result<void> RunDirectory::make_latest_of(const fs::path& root) const {
+  std::error_code error;
+  fs::create_directories(root, error);
+  const fs::path target = error ? path_ : fs::relative(path_, root, error);
+  if (error) return not_done(root / kLatest, "point it at the run", error.message());
+  if (const Result<void> good = check_latest(root); !good) return good.error();
+  return point_latest(root, target, path_.filename().string());
+}
+
 Result<RunDirectory> RunDirectory::open(const fs::path& root, std::string_view which) {
   if (which.empty() || which == kLatest) {
     if (const auto run = run_at(root / kLatest)) return RunDirectory(*run);

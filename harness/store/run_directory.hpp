@@ -37,6 +37,8 @@ class RunDirectory {
 
   // Points the links at this run again, after others have begun. It must be where create() made it.
   Result<void> make_latest() const;
+  // Points root/latest at this run, wherever it is.
+  Result<void> make_latest_of(const std::filesystem::path& root) const;
 
   const std::filesystem::path& path() const { return path_; }
   std::filesystem::path file(std::string_view name) const { return path_ / name; }

@@ -13,6 +13,7 @@ faultline_library(faultline_verdict COLD SOURCES
   crashes/node_deaths.cpp
   crashes/programming_errors.cpp
   crashes/tracebacks.cpp
+  earlier_failure.cpp
   election_count.cpp
   excuses.cpp
   expected_result.cpp

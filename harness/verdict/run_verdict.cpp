@@ -15,6 +15,7 @@
 #include "harness/verdict/conclusion.hpp"
 #include "harness/verdict/contents.hpp"
 #include "harness/verdict/crashes/crash_check.hpp"
+#include "harness/verdict/earlier_failure.hpp"
 #include "harness/verdict/excuses.hpp"
 #include "harness/verdict/health.hpp"
 #include "harness/verdict/injected_faults.hpp"
@@ -154,6 +155,11 @@ constexpr std::array kRunChecks{
              [](Checking& c) {
                if (c.verdict() == Verdict::valid) c.add(check_injected_faults(c.run));
              }},
+    RunCheck{CheckRole::symptom,
+             [](Checking& c) {
+               if (c.verdict() == Verdict::valid) c.add(check_earlier_rate(c.run.plan));
+             },
+             false},
 };
 
 // Returns the part that gives the reason: the first one that has the run's verdict, unless that is
@@ -212,6 +218,8 @@ RunVerdict decide(const CheckedRun& run) {
     checking.roles.resize(checking.parts.size(), check.role);
   }
   RunVerdict verdict{combine(checking), std::move(checking.notes), {}};
+  if (std::string note = note_on_earlier_failure(run.plan, verdict.report); !note.empty())
+    verdict.notes.push_back(std::move(note));
   FaultCounts counts = count_faults(run);
   for (const auto& [kind, count] : counts.injected) verdict.report.facts.emplace_back(kind, count);
   verdict.idle_faults = std::move(counts.idle);

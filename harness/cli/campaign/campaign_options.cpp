@@ -38,6 +38,8 @@ void CampaignOptions::add_to(Command& command) {
   command.add_flag(
       "--keep-going", keep_going,
       "do not stop at the first invalid run; random runs steer away from frequent failures");
+  command.add_flag("--no-shrink", no_shrink,
+                   "use the whole budget for the search, and make no short tests of its failures");
   command.add_flag("--keep-all", keep_all, "store valid runs, too");
   command.add_flag("--json", json, "print one line of JSON per run, then a summary").group =
       kOutputOptions;

@@ -35,6 +35,7 @@ struct CampaignOptions {
   std::optional<std::string> corpus;
   bool keep_going = false;
   bool keep_all = false;
+  bool no_shrink = false;
   bool json = false;
   bool verbose = false;
   std::optional<std::string> known_failures;

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <sstream>
 
 #include "harness/cli/code_coverage.hpp"
 #include "harness/cli/search_options.hpp"
@@ -12,6 +13,7 @@
 #include "harness/coverage/coverage_words.hpp"
 #include "harness/report/content/facts/run_facts.hpp"
 #include "harness/search/campaign/campaign_points.hpp"
+#include "harness/search/campaign/pages/campaign_failures.hpp"
 #include "harness/search/campaign/pages/campaign_overview.hpp"
 #include "harness/search/campaign/pages/sweep_report.hpp"
 
@@ -30,11 +32,13 @@ void print_distinct_failures(const CampaignSummary& summary, std::size_t lines_l
     const std::vector<std::string> bugs = cause.known_bug_lines();
     const std::string repeat = own_command(cause.first.repeat);
     const std::string also = cause.also.empty() ? "" : "; also " + cause.also.front();
+    const ShortTest* const test = cause.short_test();
     print_under(cause.verdict == Verdict::invalid ? "failed" : "unknown",
                 {printable(fmt::format("{}: {}{}{}", counted(cause.runs, "run"),
                                        reason.substr(0, reason.find('\n')),
                                        bugs.empty() ? "" : "; " + bugs.front(), also)),
-                 shorter_replay(repeat, cause.first.kept).value_or(repeat)});
+                 test != nullptr ? command_of(*test)
+                                 : shorter_replay(repeat, cause.first.kept).value_or(repeat)});
   }
   if (causes.size() > room)
     print_under("", {fmt::format("and {} more on the page", causes.size() - room)});
@@ -51,6 +55,18 @@ void shorten_rules(CampaignOverview::Facts& facts) {
   facts.erase(first + kMaxLines, end);
 }
 
+// The page has the short tests of the other failures.
+void print_first_short_test(const CampaignSummary& summary) {
+  const auto first = std::ranges::find_if(summary.causes, &FailureCause::short_test);
+  if (first == summary.causes.end()) return;
+  const ShortTest& test = *first->short_test();
+  fmt::print("\nThe short test of {}, which failed in {}:\n", printable(first->first.name()),
+             test.rate.text());
+  std::istringstream lines(steps_and_story(test));
+  for (std::string line; std::getline(lines, line);) fmt::print("{}\n", printable(line));
+  fmt::print("  test     {}\n", command_of(test));
+}
+
 }  // namespace
 
 void print_screen(const CampaignState& state, const CampaignSummary& summary) {
@@ -61,6 +77,7 @@ void print_screen(const CampaignState& state, const CampaignSummary& summary) {
   shorten_rules(overview.untested);
   const std::vector<std::string> code =
       state.code.measured.empty() ? std::vector<std::string>() : words_of(state.code.measured);
+  print_first_short_test(summary);
   if (summary.cells.size() > 1) print_table(summary);
   const std::string& name = summary.cells.size() > 1 ? "all" : summary.cells.front().name;
   fmt::print("\n{}: {} in {} of CPU\n", overview.system.empty() ? name : overview.system,
@@ -86,6 +103,7 @@ void print_details(const CampaignState& state, const CampaignSummary& summary) {
   if (!state.code.measured.empty()) print_under("code", words_of(state.code.measured));
   print_change(state.code);
   print_causes(summary);
+  print_first_short_test(summary);
 }
 
 void print_effort(CampaignRunner& runs, const CampaignSetup& setup, const CampaignSummary& summary,

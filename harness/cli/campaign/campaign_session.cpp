@@ -3,13 +3,13 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <memory>
 #include <nlohmann/json.hpp>
 #include <utility>
 
 #include "harness/cli/campaign/campaign_merge.hpp"
 #include "harness/cli/campaign/campaign_report.hpp"
 #include "harness/cli/campaign/campaign_screen.hpp"
+#include "harness/cli/campaign/campaign_shrinking.hpp"
 #include "harness/cli/campaign/machine_rights.hpp"
 #include "harness/cli/plan_flags.hpp"
 #include "harness/core/errors.hpp"
@@ -101,11 +101,6 @@ CampaignSetup setup_of(const CampaignOptions& options, const Cells& cells, std::
   return setup;
 }
 
-RunRecord located(RunRecord record, const std::filesystem::path& directory) {
-  if (!record.kept.empty()) record.kept = (directory / record.kept).string();
-  return record;
-}
-
 class CampaignSession {
  public:
   CampaignSession(const CampaignOptions& options, const Command& command)
@@ -189,9 +184,13 @@ class CampaignSession {
       setup_.guide = &guide_.emplace(
           guided_cells(), Corpus(options_.corpus.value_or(setup_.directory / "corpus"), plan_of));
     }
+    setup_.must_shrink = [this](double cpu_seconds, std::size_t kinds) {
+      return plans_.front().is_in_virtual_time() && shrinking_->needs_rest(cpu_seconds, kinds);
+    };
     CampaignRunner runs(described(), setup_);
     take_earlier_code(runs.records().size());
     if (time_ && options_.shared) deduct_time_of(runs.records());
+    shrinking_.emplace(options_, runner_options_.jobs, time_, setup_.cpu_limit);
     const Campaign& campaign = runs.campaign();
     const std::size_t before = runs.records().size();
     const std::size_t planned = campaign.timed ? 0 : campaign.runs().size();
@@ -227,6 +226,7 @@ class CampaignSession {
     std::optional<Runner> runner;
     runner_options_.tick = [&] {
       progress.tick(std::chrono::duration<double>(runner->time_of_installing()).count());
+      shrinking_->postpone(runner->time_of_installing());
       rhythm.tick(write);
     };
     if (time_)
@@ -317,15 +317,19 @@ class CampaignSession {
 
   Outcome conclude(const Campaign& campaign, CampaignRunner& runs, Runner& runner,
                    const CampaignProgress& progress, const ResultFiles& files) {
+    const double spent = progress.seconds();
+    const coverage::SourceCoverage code = stored_code();  // The runs of `shrink` do not count.
+    if (has_failed_run_)
+      shrinking_->shrink(summarise(campaign, located_records(runs)), setup_.directory);
     const std::vector<RunRecord> records = located_records(runs);
     const CampaignSummary summary = summarise(campaign, records);
     const Outcome outcome{summary.total.verdict(), summary.broken.empty()};
-    const double spent = progress.seconds();
+    if (!options_.shared) point_at_failure(summary, options_.results);
     write_campaign_files(files, campaign, records);
     // The shards of a shared folder leave the file for lcov to their merge.
-    const CampaignState state{campaign, records, setup_.directory.string(), runs.points(),
-                              options_.shared ? coverage::CoverageReport{stored_code()}
-                                              : code_->publish(stored_code(), files)};
+    const CampaignState state{
+        campaign, records, setup_.directory.string(), runs.points(),
+        options_.shared ? coverage::CoverageReport{code} : code_->publish(code, files)};
     const std::string no_page = write_campaign_page(state, page());
     if (!no_page.empty()) fmt::print(stderr, "faultline: warning: no report: {}\n", no_page);
     if (options_.json) {
@@ -352,6 +356,7 @@ class CampaignSession {
     }
     if (no_page.empty()) fmt::print("  report   {}\n", page().string());
     fmt::print("  journal  {}\n", (setup_.directory / kCampaignFile).string());
+    print_unshrunk(summary);
     files.print_places();
     if (!options_.shared) code_->print_place(stdout);
     if (summary.total.missing() > 0) {
@@ -373,6 +378,7 @@ class CampaignSession {
   RunnerOptions runner_options_;
   AcceptedFailures accepted_;
   std::optional<GuidedRuns> guide_;
+  std::optional<CampaignShrinking> shrinking_;
   std::optional<Duration> time_;  // for all runs together
   bool has_failed_run_ = false;
   FailurePrinter failures_{options_.verbose};

@@ -8,12 +8,14 @@
 #include <array>
 #include <chrono>
 #include <filesystem>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
 #include <vector>
 
 #include "harness/cli/commands.hpp"
+#include "harness/cli/doctor_rows.hpp"
 #include "harness/cli/plan_flags.hpp"
 #include "harness/core/errors.hpp"
 #include "harness/core/tools/own_command.hpp"
@@ -23,12 +25,14 @@
 #include "harness/doctor/missing_abilities.hpp"
 #include "harness/doctor/protocol_findings.hpp"
 #include "harness/doctor/target_trial.hpp"
+#include "harness/doctor/trial_run.hpp"
 #include "harness/doctor/virtual_trial.hpp"
 #include "harness/environments/ssh/library_version.hpp"
 #include "harness/failures/checked_known_bugs.hpp"
 #include "harness/plan/flag_values.hpp"
 #include "harness/planning/assembly.hpp"
 #include "harness/recordings/recorded_run.hpp"
+#include "harness/recordings/scenario_file.hpp"
 #include "harness/recordings/version.hpp"
 #include "harness/registry/registry.hpp"
 #include "harness/report/content/report_json.hpp"
@@ -61,17 +65,6 @@ std::string system_name() {
 
 std::string user_name() {
   return ::geteuid() == 0 ? "root" : fmt::format("user {}", ::geteuid());
-}
-
-void print_rows(const std::string& title, const std::vector<Finding>& findings) {
-  std::size_t width = 12;
-  for (const Finding& finding : findings) width = std::max(width, finding.name.size());
-  fmt::print("\n{}\n", title);
-  for (const Finding& finding : findings) {
-    fmt::print("  {:<{}} {:<3}  {}\n", finding.name, width, finding.works ? "yes" : "no",
-               finding.detail);
-    if (!finding.works) fmt::print("  {:<{}}      {}\n", "", width, "-> " + finding.remedy);
-  }
 }
 
 // Says what is `missing` for --env local or a target that is part of the program; if nothing is,
@@ -156,11 +149,15 @@ std::string directory_for_logs(const std::string& results, const TestPlan& plan)
 
 // Repeats the trial in virtual time, and sums it up in one step. Only there are messages read, so
 // their steps follow. A test in real time can do without those, but not without those of the API.
-std::vector<Finding> try_again_virtually(TestPlan plan, const std::string& directory) {
+std::vector<Finding> try_again_virtually(TestPlan plan, const std::string& directory,
+                                         RowPrinter& rows) {
   fmt::print(stderr, "faultline: it works in real time; trying it in virtual time ...\n");
   plan.environment = "virtual";
   std::vector<Finding> steps{{kVirtualStep, true, "the same steps work there", "", false}};
-  for (Finding& step : doctor::try_in_virtual_time(plan, directory)) {
+  const auto show = [&](const Finding& step) {
+    if (step.name.starts_with(kApiWorkload) && given_target(plan.target).api) rows.print(step);
+  };
+  for (Finding& step : doctor::try_in_virtual_time(plan, directory, show)) {
     if (step.name.starts_with(doctor::kProtocolStep)) {
       step.needed &= step.name == doctor::kRulesStep;
       steps.push_back(std::move(step));
@@ -216,6 +213,30 @@ std::string what_works(const std::vector<Finding>& steps) {
       std::ranges::count(others, doctor::kProtocolStep) > 0 ? "tests in real time" : "some tests");
 }
 
+// Plays the calls behind a finding as a test. Returns the fields of the JSON that name its run.
+Json keep_finding(TestPlan plan, const std::filesystem::path& logs, const DoctorOptions& options) {
+  std::error_code ignored;
+  if (exists(logs / "virtual", ignored)) plan.environment = "virtual";
+  std::optional<doctor::TrialRun> run;
+  try {
+    run = doctor::play_trial_calls(plan, logs / plan.environment, logs.parent_path().parent_path());
+  } catch (const std::runtime_error& error) {
+    fmt::print(stderr, "faultline: warning: a test cannot play the calls in {}: {}\n",
+               (logs / plan.environment / doctor::kTrialCallsFile).string(), error.what());
+  }
+  if (!run) return Json::object();
+  const auto& [directory, judgement, tally, seconds] = run->stored;
+  const std::string path = directory.path().string();
+  const std::string repeat = own_command("test " + shell_word(directory.file(kScenarioFile)));
+  if (!options.json) {
+    fmt::print("\nThe same calls, played as a test:\n{}\n  repeat   {}\n",
+               verdict_line(judgement.report.verdict, judgement.report.reason), repeat);
+    if (judgement.report.verdict == Verdict::invalid)
+      fmt::print("  shrink   {}\n", own_command("shrink " + shell_word(path)));
+  }
+  return {{"run", path}, {"verdict", to_string(judgement.report.verdict)}, {"repeat", repeat}};
+}
+
 // Each command of a target once.
 int try_one(const DoctorOptions& options) {
   const TargetEntry target = given_target(*options.target);
@@ -228,30 +249,36 @@ int try_one(const DoctorOptions& options) {
   // The trial of an API waits for minutes, which costs little only in virtual time.
   const bool is_repeated = !options.environment && !plan.is_in_virtual_time();
   const std::string directory = logs + "/" + plan.environment;
+  RowPrinter rows(options.json ? "" : *options.target + ", on this machine");
+  const auto show = std::bind_front(&RowPrinter::print, &rows);
   std::vector<Finding> steps = plan.is_in_virtual_time()
-                                   ? doctor::try_in_virtual_time(plan, directory)
-                                   : doctor::try_target(plan, directory, !is_repeated);
+                                   ? doctor::try_in_virtual_time(plan, directory, show)
+                                   : doctor::try_target(plan, directory, show, !is_repeated);
   if (const auto version = doctor::try_version(plan)) steps.push_back(*version);
   if (const Result<KnownBugs> bugs = checked_known_bugs(plan.target); !bugs) {
     steps.push_back({"known bugs", false, bugs.error().message, "correct known-bugs.json", false});
   }
+  rows.print_rest(steps);
   if (is_repeated && doctor::missing_in(steps).empty()) {
-    const std::vector<Finding> again = try_again_virtually(plan, logs + "/virtual");
+    const std::vector<Finding> again = try_again_virtually(plan, logs + "/virtual", rows);
     steps.insert(steps.end(), again.begin(), again.end());
     if (target.api && !again.front().works)
       steps.push_back({"api", false, "it was not tried", "add --env local to try it in real time",
                        !doctor::is_bundled(target)});
   }
   const bool works = doctor::missing_in(steps).empty();
+  rows.print_rest(steps);
+  const Json kept = keep_finding(plan, logs, options);
   if (options.json) {
-    fmt::print("{}\n", dump_line({{"target", *options.target},
-                                  {"complete", works},
-                                  {"steps", to_json(steps)},
-                                  {"logs", logs}}));
+    Json json{{"target", *options.target},
+              {"complete", works},
+              {"steps", to_json(steps)},
+              {"logs", logs}};
+    json.update(kept);
+    fmt::print("{}\n", dump_line(json));
     return works ? 0 : kExitMissing;
   }
   const std::string mapping = take_mapping(steps);
-  print_rows(*options.target + ", on this machine", steps);
   if (!mapping.empty())
     fmt::print(
         "\nThe messages were read as follows. Check this, and keep it in "
@@ -293,7 +320,7 @@ void add_doctor_command(Command& program) {
   command.add_value("--results", options->results, "DIR",
                     "where runs would be stored, and a trial keeps its logs");
   command.footer =
-      "Without --install it changes nothing, except that --target stores the logs of its "
+      "Without --install it changes nothing, except that --target stores its "
       "trial.\nExit codes: 0 "
       "all that "
       "--env local and the built-in targets need is there, 2 something is missing,\n254 bad usage, "

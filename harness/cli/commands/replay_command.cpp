@@ -1,34 +1,34 @@
 // faultline replay: does a stored run again. In virtual time that gives the same history byte for
-// byte; in real time the same ops meet the same faults, and may meet the same bug.
+// byte; in real time the same ops meet the same faults, and may meet the same bug. If the program
+// of a failed run has changed, fix_replay.hpp takes over.
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <map>
 #include <memory>
-#include <nlohmann/json.hpp>
 #include <optional>
 #include <string_view>
 #include <vector>
 
 #include "harness/cli/commands.hpp"
-#include "harness/cli/judgement_output.hpp"
+#include "harness/cli/fix_replay.hpp"
 #include "harness/cli/plan_flags.hpp"
 #include "harness/cli/result_files.hpp"
+#include "harness/cli/search_options.hpp"
 #include "harness/core/environment.hpp"
 #include "harness/core/errors.hpp"
-#include "harness/core/faults/functions.hpp"
 #include "harness/core/tools/counted.hpp"
 #include "harness/core/tools/interruption.hpp"
 #include "harness/core/tools/standard_output.hpp"
-#include "harness/core/tools/utf8.hpp"
 #include "harness/plan/environment_traits.hpp"
 #include "harness/plan/flag_values.hpp"
+#include "harness/recordings/failure_files.hpp"
+#include "harness/recordings/history_difference.hpp"
 #include "harness/recordings/recorded_run.hpp"
 #include "harness/recordings/restored_run.hpp"
 #include "harness/recordings/run_changes.hpp"
 #include "harness/recordings/virtual_end.hpp"
 #include "harness/registry/registry.hpp"
-#include "harness/report/content/report_json.hpp"
+#include "harness/search/engine/runner.hpp"
 #include "harness/session/halt.hpp"
 #include "harness/session/judge.hpp"
 #include "harness/session/repetition.hpp"
@@ -45,122 +45,15 @@ struct ReplayOptions {
   bool from_schedule = false;
   std::optional<std::string> attempts;
   std::optional<std::string> stop_at;
+  std::string time_limit = "600";
+  std::optional<std::string> jobs;
   std::string results = kResultsRoot;
   bool json = false;
   ResultFileOptions files;
+
+  Duration limit() const { return parse_seconds("--for", time_limit); }
+  std::size_t job_count() const { return SearchOptions{.jobs = jobs}.jobs_or(usable_cores()); }
 };
-
-// Tells what comes of a replay: as text or as JSON, at the end also to the files.
-class Teller {
- public:
-  Teller(const RecordedRun& recorded, const ReplayOptions& options, const ResultFiles& files)
-      : recorded_(recorded), json_(options.json), files_(files) {}
-
-  // In text alone.
-  void say(const std::string& line) const {
-    if (!json_) fmt::print("{}\n", line);
-  }
-  void show(const StoredRun& done) const {
-    if (!json_) print_judgement(done.judgement, recorded_.plan, done.run);
-  }
-  // A run that was done.
-  void add(const StoredRun& done) {
-    const TestPlan& plan = recorded_.plan;
-    runs_.push_back(result_of(done.judgement, plan, done.run, done.wall_seconds));
-    if (json_) fmt::print("{}\n", dump_line(results_json(done.judgement, plan, done.run)));
-    flush_output();
-  }
-  // Prints in a sentence what the verdict means for the recorded run, and returns it.
-  Verdict conclude(Verdict verdict, const std::string& meaning, std::size_t planned) {
-    const auto violated = std::ranges::count(runs_, Verdict::invalid, &RunResult::verdict);
-    if (json_) {
-      const Json summary{{"verdict", to_string(verdict)},  {"reason", meaning},
-                         {"recorded", path_of_recorded()}, {"attempts", planned},
-                         {"done", runs_.size()},           {"violated", violated}};
-      fmt::print("{}\n", dump_line({{"summary", summary}}));
-    }
-    if (files_.wanted()) files_.write({"", verdict, meaning, std::move(runs_)});
-    if (!json_) files_.print_places();
-    return verdict;
-  }
-  std::string path_of_recorded() const { return recorded_.run.path().string(); }
-
- private:
-  const RecordedRun& recorded_;
-  const bool json_;
-  const ResultFiles& files_;
-  std::vector<RunResult> runs_;
-};
-
-// Where two histories part, as a person looks for it; nothing: they do not.
-struct Difference {
-  std::size_t line = 0;
-  std::string recorded;
-  std::string replayed;
-};
-
-// A run of an earlier version has no call stack in the value of a strike.
-bool lacks_only_stack(std::string_view recorded, std::string_view replayed) {
-  constexpr std::size_t kPartsWithStack = 7;
-  Json op = Json::parse(replayed, nullptr, false);
-  if (!op.is_array() || op.size() != 6 || op[3] != kStrike.name() || !op[5].is_array() ||
-      op[5].size() != kPartsWithStack)
-    return false;
-  op[5].erase(kPartsWithStack - 1);
-  return op == Json::parse(recorded, nullptr, false);
-}
-
-std::optional<Difference> compare(std::string_view recorded, std::string_view replayed) {
-  if (recorded == replayed) return std::nullopt;
-  Lines before(recorded);
-  Lines now(replayed);
-  bool has_new_stacks = false;
-  for (std::size_t number = 1;; ++number) {
-    Line a;
-    Line b;
-    const bool more_before = before.next(a);
-    const bool more_now = now.next(b);
-    if (!more_before && !more_now) {
-      return has_new_stacks ? std::nullopt
-                            : std::optional(Difference{number, "no line feed", "no line feed"});
-    }
-    if (more_before && more_now && a.text == b.text && a.terminated == b.terminated) continue;
-    if (more_before && more_now && lacks_only_stack(a.text, b.text)) {
-      has_new_stacks = true;
-      continue;
-    }
-    return Difference{number, more_before ? excerpt(a.text) : "nothing",
-                      more_now ? excerpt(b.text) : "nothing"};
-  }
-}
-
-// The part of two histories that must be the same. A run that was killed recorded only a part of
-// its history. One that was interrupted says so at its end, and no schedule can repeat that.
-struct Comparable {
-  std::string_view recorded;
-  std::string_view replayed;
-  std::string note;
-};
-
-std::string_view without_last_line(std::string_view text) {
-  if (text.ends_with('\n')) text.remove_suffix(1);
-  return text.substr(0, text.rfind('\n') + 1);
-}
-
-Comparable comparable(const History& history, std::string_view recorded,
-                      std::string_view replayed) {
-  if (!is_whole(history)) {
-    const std::size_t whole_lines = recorded.rfind('\n') + 1;
-    return {recorded.substr(0, whole_lines), replayed.substr(0, whole_lines),
-            ", as far as it was recorded"};
-  }
-  if (stop_reason(history) == kInterrupted && recorded != replayed) {
-    // The replay goes on to wait for its nodes before it writes the two events of `finished`.
-    const std::string_view run = without_last_line(without_last_line(recorded));
-    return {run, replayed.substr(0, run.size()), ", except that it was not interrupted"};
-  }
-  return {recorded, replayed, ""};
-}
 
 // The reasons of the parts that are invalid.
 std::vector<std::string> violations(const Report& report) {
@@ -200,7 +93,7 @@ struct Attempts {
 };
 
 Attempts attempt(const RecordedRun& recorded, const ReplayOptions& options,
-                 const Schedule& schedule, int planned, Teller& teller) {
+                 const Schedule& schedule, int planned, ReplayOutput& teller) {
   Attempts attempts{.planned = planned, .shown = {}};
   // Another node may lead this time, which only the steps of a scenario can follow.
   const bool plays_steps = !recorded.schedule && recorded.plan.has_steps();
@@ -215,7 +108,7 @@ Attempts attempt(const RecordedRun& recorded, const ReplayOptions& options,
 
 // A violation that does not come back in real time proves nothing, so the result is not called
 // valid; nor does it say more than was known of the recorded run.
-Verdict conclude(const Attempts& attempts, Verdict recorded, Teller& teller) {
+Verdict conclude(const Attempts& attempts, Verdict recorded, ReplayOutput& teller) {
   const std::string of = fmt::format("{} of {}{}", attempts.violated,
                                      counted(static_cast<std::size_t>(attempts.done), "attempt"),
                                      attempts.done < attempts.planned ? " (interrupted)" : "");
@@ -233,27 +126,25 @@ Verdict conclude(const Attempts& attempts, Verdict recorded, Teller& teller) {
   return teller.conclude(verdict, meaning, static_cast<std::size_t>(attempts.planned));
 }
 
-// Returns the verdict that the run's checkers give on the history now.
-Verdict verdict_of(const RecordedRun& recorded, const History& history) {
+// Returns what the run's checkers say of the history now.
+Report report_of(const RecordedRun& recorded, const History& history) {
   Watch watch;
   watch.should_stop = interrupted;
-  return require<UsageError>(check_run(recorded.plan, history, &recorded.run, watch))
-      .report.verdict;
+  return require<UsageError>(check_run(recorded.plan, history, &recorded.run, watch)).report;
 }
 
 // In real time: the recorded ops and faults against fresh clusters.
 Verdict replay_often(const RecordedRun& recorded, const ReplayOptions& options, int attempts,
-                     Teller& teller) {
+                     ReplayOutput& teller) {
   const History history = history_of(recorded).ops;
-  Schedule schedule = recorded.schedule ? *recorded.schedule : schedule_of(history, Aims::as_hit);
-  if (!recorded.schedule) schedule.last.reset();  // how long recovery takes now is not known
+  const Schedule schedule = schedule_to_follow(recorded, history);
   const auto faults = static_cast<std::size_t>(
       std::ranges::count_if(schedule.main.ops, [](const Op& op) { return op.is_nemesis(); }));
   teller.say(fmt::format("{}: {} and {} on {}, up to {}", teller.path_of_recorded(),
                          counted(schedule.main.ops.size() - faults, "op"), counted(faults, "fault"),
                          "fresh clusters", counted(static_cast<std::size_t>(attempts), "attempt")));
   flush_output();
-  const Verdict before = verdict_of(recorded, history);
+  const Verdict before = report_of(recorded, history).verdict;
   const Attempts made = attempt(recorded, options, schedule, attempts, teller);
   if (made.shown) teller.show(*made.shown);
   return conclude(made, before, teller);
@@ -262,7 +153,7 @@ Verdict replay_often(const RecordedRun& recorded, const ReplayOptions& options, 
 // After an upgrade the same seed makes another run. So the recorded ops and faults are done again,
 // and the question is whether the violation comes back.
 Verdict follow(const RecordedRun& recorded, const ReplayOptions& options,
-               const std::string& changed, Teller& teller) {
+               const std::string& changed, ReplayOutput& teller) {
   teller.say(
       fmt::format("{}: the seed now gives a different run: {}. The recorded operations and faults "
                   "are repeated instead",
@@ -270,8 +161,35 @@ Verdict follow(const RecordedRun& recorded, const ReplayOptions& options,
   return replay_often(recorded, options, 1, teller);
 }
 
+// Returns nullopt if nothing has changed that explains why `done` differs from its recording. For a
+// run that has passed, a changed file is just what the user wants to hear of.
+std::optional<Verdict> replay_changed(const RecordedRun& recorded, const ReplayOptions& options,
+                                      const History& history, const StoredRun& done,
+                                      ReplayOutput& teller) {
+  const Report report = report_of(recorded, history);
+  const bool has_failed = report.verdict == Verdict::invalid;
+  std::string changed = what_changed(recorded.run, done.run);
+  if (changed.empty() && has_failed) changed = changed_files(recorded.run, done.run);
+  if (changed.empty()) return std::nullopt;
+  if (!has_failed || options.from_schedule || options.stop_at ||
+      !traits_of(recorded.plan.environment).runs_programs)
+    return follow(recorded, options, changed, teller);
+  teller.say(fmt::format("{}: the seed now gives a different run: {}", teller.path_of_recorded(),
+                         changed));
+  return ask_whether_fixed(
+      {recorded, history, report, done, options.results, options.job_count(), options.limit()},
+      teller);
+}
+
+// The replay becomes the latest run, so it gets what is known of the failure.
+void pass_on_failure_files(const RunDirectory& from, const RunDirectory& to) {
+  store_failure_rate(to, stored_failure_rate(from));
+  if (const auto test = stored_short_test(from.path())) store_short_test(to, *test);
+}
+
 // In virtual time.
-Verdict replay_exactly(const RecordedRun& recorded, const ReplayOptions& options, Teller& teller) {
+Verdict replay_exactly(const RecordedRun& recorded, const ReplayOptions& options,
+                       ReplayOutput& teller) {
   const std::string missing = missing_features(recorded.run);
   if (!missing.empty()) {
     throw UsageError(
@@ -285,27 +203,31 @@ Verdict replay_exactly(const RecordedRun& recorded, const ReplayOptions& options
   Repetition how{recorded.schedule};
   if (interrupted_then) how = Repetition::of_unfinished(recorded, history);
   if (options.from_schedule) how = Repetition::of_history(history);
-  const StoredRun done = run_stored(recorded.plan, options.results, how.given(), how.start);
+  TestPlan plan = recorded.plan;
+  if (how.follows_history) plan.failed_in.clear();  // A schedule has another rate than its test.
+  const StoredRun done = run_stored(plan, options.results, how.given(), how.start);
   const Verdict verdict = done.judgement.report.verdict;
   const Source stored = require<UsageError>(Source::open(recorded.run.file(kHistoryFile)));
   const std::string before = with_supplied_secrets(recorded.run, std::string(stored.text()));
   const Source now = require(Source::open(done.run.file(kHistoryFile)));
-  const Comparable texts = comparable(history, before, now.text());
+  const HistoryComparison texts =
+      compare_histories(history, before, now.text(), how.follows_history);
   if (interrupted()) {
     teller.say(teller.path_of_recorded() + ": the replay was interrupted");
     teller.add(done);
     teller.show(done);
     return teller.conclude(worst(Verdict::unknown, verdict), "the replay was interrupted", 1);
   }
-  if (const auto difference = compare(texts.recorded, texts.replayed)) {
-    const std::string changed = what_changed(recorded.run, done.run);
-    if (!changed.empty()) return follow(recorded, options, changed, teller);
+  if (const std::optional<HistoryDifference>& difference = texts.difference) {
+    if (const auto answer = replay_changed(recorded, options, history, done, teller))
+      return *answer;
     throw SystemError(fmt::format(
         "{}:{}: the replay differs: the recording has {}, the replay has {}; the replay is in {}. "
         "{}",
         recorded.run.file(kHistoryFile).string(), difference->line, difference->recorded,
         difference->replayed, done.run.path().string(), why_it_differs(recorded.run, done.run)));
   }
+  if (!how.follows_history) pass_on_failure_files(recorded.run, done.run);
   const std::string same = fmt::format(
       "{}, replayed from {}: the same history byte for byte{}", counted(history.size(), "event"),
       how.follows_history ? "its ops and faults"
@@ -323,6 +245,8 @@ Verdict replay_exactly(const RecordedRun& recorded, const ReplayOptions& options
 
 Verdict replay(const ReplayOptions& options, const ResultFiles& files) {
   constexpr std::uint64_t kMostAttempts = 1000;
+  (void)options.limit();
+  (void)options.job_count();
   RecordedRun recorded = open_recorded("replay", options.results, options.run);
   restore_secrets(recorded);
   require_target(recorded);
@@ -337,7 +261,7 @@ Verdict replay(const ReplayOptions& options, const ResultFiles& files) {
     stop_virtual_runs_at(parse_seconds("--stop-at", *options.stop_at));
   }
   const auto attempts = parse_whole("--attempts", options.attempts.value_or("5"), 1, kMostAttempts);
-  Teller teller(recorded, options, files);
+  ReplayOutput teller(recorded, options.json, files);
   watch_signals();
   return virtual_time ? replay_exactly(recorded, options, teller)
                       : replay_often(recorded, options, static_cast<int>(attempts), teller);
@@ -347,9 +271,9 @@ Verdict replay(const ReplayOptions& options, const ResultFiles& files) {
 
 void add_replay_command(Command& program) {
   auto options = std::make_shared<ReplayOptions>();
-  Command& command =
-      program.add_command("replay", "Repeat a stored run, with the same operations and faults");
-  command.examples = {{"replay", "repeat the latest run"},
+  Command& command = program.add_command(
+      "replay", "Repeat a stored run; after a change of the program, say whether its bug is gone");
+  command.examples = {{"replay", "repeat the latest run, or check its fix"},
                       {"replay --attempts 20", "20 times, for a run of real processes"}};
   command.add_value("run", options->run, "RUN",
                     "a run's directory or history.jsonl, or its name or time below results/ "
@@ -363,6 +287,10 @@ void add_replay_command(Command& program) {
   command.add_value(
       "--stop-at", options->stop_at, "SECONDS",
       "pause the run at this time, so that you can inspect nodes with gdb (virtual only)");
+  command.add_value("--for", options->time_limit, "TIME",
+                    "after a change of the program, stop trying seeds after this time");
+  command.add_value("--jobs", options->jobs, "N",
+                    "runs at a time when it checks a fix (default: one per core)");
   add_images_option(command);
   command.add_value("--results", options->results, "DIR", "where runs are stored");
   command.add_flag("--json", options->json, "print one line of JSON per run, then a summary")

@@ -27,6 +27,13 @@ function sharedBy(cause) {
     }));
 }
 
+function shortTest(test) {
+  if (!test) return null;
+  return element('details', {open: true},
+    element('summary', {}, 'The short test, which failed in ', fromRun(test.rate)),
+    element('pre', {dir: 'ltr'}, visibleLines(test.text)), commandLine(['test', test.command]));
+}
+
 function bugCard(cause, index) {
   const title = cause.verdict === 'invalid' ? `${index + 1}. ${cause.kind || 'violation'}` : 'no verdict';
   const also = cause.also.length ? element('details', {},
@@ -39,7 +46,7 @@ function bugCard(cause, index) {
         ...cause.bugs.map((bug) => element('span', {class: 'tag'}, fromRun(bug)))),
       element('p', {}, fromRun(cause.reason)), also,
       element('p', {class: 'example'}, cause.link ? 'Report: ' : 'Example: ', runName(cause)),
-      repeatLine(cause)),
+      repeatLine(cause), shortTest(cause.short)),
     cause.runs > 1 ? element('div', {class: 'shared'}, sharedBy(cause)) : null);
 }
 

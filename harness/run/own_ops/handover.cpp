@@ -195,6 +195,11 @@ Task<> follow_final_phase(const TestPlan& plan, const ScheduledPhase& phase, Par
       part.ops.clear();
       parts.own_ops.before_last_checks();
     }
+    // The recorded run began this in the instant in which its last read ended, and after that.
+    if (op.f == kCompare && traits_of(plan.environment).emulates_kernel && !part.ops.empty()) {
+      co_await interpreter.run(scheduled(part));
+      part.ops.clear();
+    }
     if (op.f == kHandOver && traits_of(plan.environment).emulates_kernel) {
       co_await interpreter.run(scheduled(part));
       if (!std::exchange(has_asked, true)) co_await parts.target->leader(*parts.environment);

@@ -171,6 +171,10 @@ Task<bool> Player::play_step(const Step& step) {
   Task<Outcome> task = step.verb == "trap" ? set_trap(step) : perform(step);
   Outcome outcome = co_await std::move(task);
   if (load_ == nullptr) co_return true;
+  if (is_lenient_ && !setup_.plan.failed_in.empty()) {
+    std::string& why = skipped_.try_emplace(to_string(step), outcome.text).first->second;
+    if (outcome.has_happened) why.clear();
+  }
   if (is_lenient_ && !outcome.has_happened && !has_missed_ && !outcome.is_unmet &&
       step.get("expect") != Value("ok")) {
     if (verb_of(step).kind == Verb::Kind::heal) co_return true;  // Many have nothing to do.
@@ -180,6 +184,18 @@ Task<bool> Player::play_step(const Step& step) {
     outcome = co_await retry_after_strike(step, outcome);
   co_await end_step(step, outcome);
   co_return outcome.has_happened;
+}
+
+Task<> Player::record_unplayed(const Scenario& scenario) {
+  for (const Step* step : all_steps(scenario.steps)) {
+    const auto skipped = skipped_.extract(to_string(*step));
+    if (!is_judged_ || skipped.empty() || skipped.mapped().empty()) continue;
+    // The check "service" judges the operations that the workload draws.
+    if (is_drawn(*step, *load_) && step->verb != "await") continue;
+    if (step->verb == "read" || verb_of(*step).kind == Verb::Kind::heal) continue;
+    const Op missed = invocation(kMissedStep, Value::List{skipped.key(), skipped.mapped()});
+    co_await stage_.inject(missed);
+  }
 }
 
 Task<> Player::end_step(const Step& step, Outcome outcome) {

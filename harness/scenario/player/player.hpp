@@ -54,6 +54,9 @@ class Player {
   // Plays the steps once more if they gave up during a fault before any write had succeeded. Such
   // an outage could be the client's mistake, so this first heals all faults and writes.
   Task<> repeat_after_first_write(const Scenario& scenario);
+  // A regression test may skip a step in some turns. This records each fault, wait and call that it
+  // has skipped in all of them, since the run then says nothing about the test's bug.
+  Task<> record_unplayed(const Scenario& scenario);
   // Waits for the operations that the steps have left behind.
   Task<> await_clients();
   // Gives the leader time to announce its last commits, before the heal changes the voters again.
@@ -170,6 +173,7 @@ class Player {
   std::size_t first_line_ = 0;  // The lines from here on came after the latest fault or heal.
   // For each node, this has the text and the position of its latest line that has ended a wait.
   std::map<NodeId, std::pair<std::string, std::size_t>> awaited_lines_;
+  std::map<std::string, std::string> skipped_;  // by step: why, or empty once it has happened
   MessageLog messages_;
   int open_ops_ = 0;     // of all clients
   NodeSet unanswering_;  // The latest operation through each of these nodes got no answer.

@@ -16,6 +16,7 @@
 #include "harness/core/verdict.hpp"
 #include "harness/failures/failure.hpp"
 #include "harness/failures/known_failures.hpp"
+#include "harness/recordings/failure_files.hpp"
 #include "harness/run/point_coverage.hpp"
 #include "harness/run/run_coverage.hpp"
 #include "harness/search/sources/seed_set.hpp"
@@ -135,6 +136,7 @@ struct RunRecord {
   bool is_optional = false;
   bool is_adopted = false;  // Another shard has played this survey, and has its stored run.
   std::string system = {};  // See TrialOutcome.
+  std::optional<ShortTest> short_test = {};  // It is stored with the run, and not in the journal.
 
   std::string name() const { return swept ? swept->text() : "seed " + std::to_string(seed); }
   bool passes_as_survey() const { return verdict == Verdict::valid && broken.empty(); }

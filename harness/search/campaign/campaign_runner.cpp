@@ -145,6 +145,8 @@ void CampaignRunner::count(const RunRecord& record) {
   cpu_seconds_ += record.cpu_seconds;
   failed_ = failed_ || record.is_new_failure();
   for (const FailureSign& sign : signs_of(record.failures)) confirmed_signs_.insert(sign.key);
+  for (const FailureSign& sign : signs_of(setup_.known.unknown_among(record.failures)))
+    new_signs_.insert(sign.key);
   sweeps_.note(record);
 }
 
@@ -205,7 +207,7 @@ void CampaignRunner::run(Runner& runner, std::function<void(const RunRecord&)> d
 }
 
 bool CampaignRunner::is_over() const {
-  return (failed_ && !setup_.keep_going) ||
+  return (failed_ && (!setup_.keep_going || setup_.must_shrink(cpu_seconds_, new_signs_.size()))) ||
          (setup_.cpu_limit && cpu_seconds_ >= to_seconds(*setup_.cpu_limit));
 }
 
@@ -279,6 +281,12 @@ void CampaignRunner::write_record(RunRecord record) {
   sweeps_.save();
 }
 
+RunRecord located(RunRecord record, const fs::path& directory) {
+  if (!record.kept.empty()) record.kept = (directory / record.kept).string();
+  if (record.verdict == Verdict::invalid) record.short_test = stored_short_test(record.kept);
+  return record;
+}
+
 ShardJournal read_campaign(const fs::path& directory) {
   const fs::path file = directory / kCampaignFile;
   const CampaignLines lines = require<UsageError>(CampaignJournal::read(file));
@@ -290,7 +298,7 @@ ShardJournal read_campaign(const fs::path& directory) {
     journal.campaign.scopes = read_scopes(directory, journal.campaign.cells.size());
   journal.points = read_campaign_points(directory, journal.campaign.cells.size());
   for (RunRecord& record : journal.records) {
-    if (!record.kept.empty()) record.kept = (directory / record.kept).string();
+    record = located(std::move(record), directory);
   }
   return journal;
 }

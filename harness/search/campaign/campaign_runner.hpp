@@ -9,6 +9,7 @@
 //   DIR/programs/             the files that the random runs of a shard have used
 //   DIR/failures/             a scenario that repeats each invalid run of a sweep
 //   DIR/scenarios/            the same for its other runs
+//   DIR/short/                the short tests of the failures, and their runs
 //
 // One thread.
 #pragma once
@@ -52,6 +53,10 @@ struct CampaignSetup {
   // Without it, only a guide uses them, for all seeds.
   std::vector<SeedSearch::Draw> timed_cells = {};
   bool mixes_kinds = false;
+  // Returns true if the rest of the budget is needed to shrink so many kinds of failures.
+  std::function<bool(double cpu_seconds, std::size_t kinds)> must_shrink = [](double, std::size_t) {
+    return false;
+  };
 };
 
 class CampaignRunner final : private RunSource {
@@ -103,6 +108,7 @@ class CampaignRunner final : private RunSource {
   std::optional<sweep::SweptPrograms> programs_;  // Only a shard has it, for its random runs.
   std::vector<RunRecord> records_;
   std::set<std::string> confirmed_signs_;  // One bug may fail hundreds of runs.
+  std::set<std::string> new_signs_;        // those that are not known failures
   bool failed_ = false;                    // a run was invalid
   double cpu_seconds_ = 0;                 // of all records
   Runner* runner_ = nullptr;
@@ -118,6 +124,9 @@ class CampaignRunner final : private RunSource {
   SharedBudget budget_{campaign_.timed ? SharedBudget::Unit::cpu_seconds
                                        : SharedBudget::Unit::runs};
 };
+
+// Returns the record with the full path of its run, and with the run's short test.
+RunRecord located(RunRecord record, const std::filesystem::path& directory);
 
 // Reads a campaign's directory without touching it; what is kept is named with the directory.
 // Throws UsageError.

@@ -11,6 +11,7 @@
 #include "harness/failures/failure_signs.hpp"
 #include "harness/failures/former_failures.hpp"
 #include "harness/failures/sign_groups.hpp"
+#include "harness/verdict/earlier_failure.hpp"
 #include "harness/verdict/text_pattern.hpp"
 
 namespace faultline {
@@ -42,21 +43,59 @@ std::set<std::string> known_bugs_of(std::size_t run, const SignGroup& group) {
   return names;
 }
 
+std::string name_of_finding(const RunFailure& failure) {
+  return finding_name(failure.check, failure.kind, failure.identity);
+}
+
+bool is_shrunk(const RunRecord& record, const RunFailure& failure) {
+  return record.short_test && record.short_test->finding == name_of_finding(failure);
+}
+
+// Two crashes or assertions stay apart, since the programs' own words tell them apart.
+std::vector<SignGroup> joined_by_short_cause(const std::vector<SignGroup>& groups,
+                                             const std::vector<RunRecord>& records) {
+  std::vector<SignGroup> joined;
+  std::map<std::string, std::size_t> positions;  // in `joined`, by short cause
+  const auto has_cause = [](const SignGroup& group) {
+    return std::ranges::any_of(group, &RunsWithSign::is_cause);
+  };
+  for (const SignGroup& group : groups) {
+    std::string cause;
+    for (const RunsWithSign* sign : group) {
+      for (const auto& [run, failure] : sign->runs) {
+        if (cause.empty() && is_shrunk(records[run], failure))
+          cause = records[run].short_test->cause;
+      }
+    }
+    const auto [known, is_new] = positions.emplace(cause, joined.size());
+    if (is_new || cause.empty() || (has_cause(group) && has_cause(joined[known->second]))) {
+      joined.push_back(group);
+    } else {
+      joined[known->second].insert(joined[known->second].end(), group.begin(), group.end());
+    }
+  }
+  return joined;
+}
+
 FailureCause cause_of(const Campaign& campaign, const std::vector<RunRecord>& all,
                       const SignGroup& group, const TraitCounts& traits) {
   std::map<std::size_t, const RunFailure*> runs;  // by the position of their records
   for (const RunsWithSign* sign : group) {
-    for (const auto& [run, failure] : sign->runs) runs.emplace(run, &failure);
+    for (const auto& [run, failure] : sign->runs) {
+      if (!runs.contains(run) || is_shrunk(all[run], failure)) runs[run] = &failure;
+    }
   }
   const auto [example, failure] = *std::ranges::min_element(runs, {}, [&](const auto& run) {
     const RunRecord& its = all[run.first];
-    return std::tuple(!known_bugs_of(run.first, group).empty(), its.kept.empty(), its.ops,
+    return std::tuple(!is_shrunk(its, *run.second), its.short_test.has_value(),
+                      !known_bugs_of(run.first, group).empty(), its.kept.empty(), its.ops,
                       its.number);
   });
   const RunRecord& record = all[example];
   FailureCause cause{record.verdict,       runs.size(),  record, campaign.cells[record.cell].name,
                      failure->best_line(), failure->kind};
   cause.first.reason = failure->reason;
+  cause.finding = name_of_finding(*failure);
   for (const RunsWithSign* sign : group) {
     const auto own = sign->runs.find(example);
     if (own == sign->runs.end() || &own->second != failure)
@@ -74,6 +113,10 @@ FailureCause cause_of(const Campaign& campaign, const std::vector<RunRecord>& al
 }
 
 }  // namespace
+
+const ShortTest* FailureCause::short_test() const {
+  return first.short_test && first.short_test->finding == finding ? &*first.short_test : nullptr;
+}
 
 std::vector<std::string> FailureCause::known_bug_lines() const {
   std::vector<std::string> lines;
@@ -106,7 +149,7 @@ std::vector<FailureCause> causes_of(const Campaign& campaign,
   if (signs.empty()) return {};
   const TraitCounts traits(campaign, records);
   std::vector<FailureCause> causes;
-  for (const SignGroup& group : groups_of(signs))
+  for (const SignGroup& group : joined_by_short_cause(groups_of(signs), records))
     causes.push_back(cause_of(campaign, records, group, traits));
   std::ranges::stable_sort(causes, [](const FailureCause& a, const FailureCause& b) {
     return std::tuple(b.verdict, b.runs, a.first.number) <

@@ -5,6 +5,7 @@
 #include <string>
 #include <utility>
 
+#include "harness/registry/registry.hpp"
 #include "harness/search/shrink/shrink_candidates.hpp"
 
 namespace faultline {
@@ -45,14 +46,26 @@ void delay(ScheduledPhase& phase, Duration by) {
   phase.end += by;
 }
 
-// Each run of a regression test is to depend on its own seed, from its start to its end.
+}  // namespace
+
 void forget_other_seeds(TestPlan& plan) {
   plan.start_seed.reset();
   plan.reseeds.clear();
   plan.lost_messages.clear();
+  plan.branches.clear();
 }
 
-}  // namespace
+void name_settings_of_bugs(TestPlan& plan) {
+  const auto target = find_target(plan.target);
+  if (!target || target->settings_of_bugs == nullptr) return;
+  std::vector<std::string> implied;
+  for (std::string& setting : target->settings_of_bugs(plan.bugs)) {
+    const bool is_named = std::ranges::count(plan.settings, setting) > 0 ||
+                          std::ranges::count(implied, setting) > 0;  // --set would refuse it twice
+    if (!is_named) implied.push_back(std::move(setting));
+  }
+  plan.settings.insert(plan.settings.begin(), implied.begin(), implied.end());
+}
 
 std::optional<ScheduledTest> with_healthy_beginning(const ScheduledTest& least,
                                                     const History& recorded) {
@@ -91,22 +104,10 @@ ScheduledTest random_test(const TestPlan& plan, const History& recorded) {
   test.plan.swarm = false;
   test.plan.walk = 0;
   test.plan.requires_waits = false;
-  test.plan.branches.clear();
   forget_other_seeds(test.plan);
   const Duration length = std::max({kShortest, kFaults * plan.nemesis_interval, 2 * violation});
   test.plan.time_limit = std::min(plan.time_limit, (length + kSecond - 1) / kSecond * kSecond);
   return test;
-}
-
-int runs_needed(int failed, int tried) {
-  constexpr double kMissed = 0.01;
-  double missed = 1;  // the probability that none of so many runs fails
-  int runs = 0;
-  while (missed > kMissed) {
-    missed *= (tried - failed + 1.0 + runs) / (tried + 2.0 + runs);
-    ++runs;
-  }
-  return runs;
 }
 
 }  // namespace faultline

@@ -6,6 +6,7 @@
 
 #include <optional>
 
+#include "harness/plan/failure_rate.hpp"
 #include "harness/run/schedule.hpp"
 
 namespace faultline {
@@ -20,8 +21,10 @@ std::optional<ScheduledTest> with_healthy_beginning(const ScheduledTest& least,
 // which is not much longer than that run was until its violation.
 ScheduledTest random_test(const TestPlan& plan, const History& recorded);
 
-// Returns how many runs a test needs so that at least one of them fails, with a probability of 99
-// %, after `failed` of `tried` runs did. By Bayes' rule, any rate being as likely before.
-int runs_needed(int failed, int tried);
+// Writes down the settings that only a bug switches on, so that the system is the same without it.
+void name_settings_of_bugs(TestPlan& plan);
+
+// Makes each run of the plan depend on its own seed, from its start to its end.
+void forget_other_seeds(TestPlan& plan);
 
 }  // namespace faultline

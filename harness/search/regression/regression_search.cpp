@@ -5,17 +5,8 @@
 #include <utility>
 #include <vector>
 
-#include "harness/core/faults/fault_periods.hpp"
 #include "harness/plan/environment_traits.hpp"
-#include "harness/plan/options.hpp"
-#include "harness/planning/plan_defaults.hpp"
-#include "harness/planning/scenario_plans.hpp"
-#include "harness/registry/registry.hpp"
-#include "harness/scenario/scenario_reader.hpp"
-#include "harness/scenario/shipped_files.hpp"
 #include "harness/search/regression/regression.hpp"
-#include "harness/search/regression/retelling.hpp"
-#include "harness/verdict/kinds.hpp"
 #include "harness/verdict/notes/slow_start.hpp"
 
 namespace faultline {
@@ -55,19 +46,6 @@ struct SeedTries {
   }
 };
 
-// Settings that only a bug switches on are written down, so that the system is the same without it.
-void name_settings_of_bugs(TestPlan& plan) {
-  const auto target = find_target(plan.target);
-  if (!target || target->settings_of_bugs == nullptr) return;
-  std::vector<std::string> implied;
-  for (std::string& setting : target->settings_of_bugs(plan.bugs)) {
-    const bool is_named = std::ranges::count(plan.settings, setting) > 0 ||
-                          std::ranges::count(implied, setting) > 0;  // --set would refuse it twice
-    if (!is_named) implied.push_back(std::move(setting));
-  }
-  plan.settings.insert(plan.settings.begin(), implied.begin(), implied.end());
-}
-
 bool needs_no_faults(const ScheduledTest& least) {
   return least.schedule.ending != Schedule::Ending::whole &&
          least.plan.nemeses == std::vector<std::string>{"none"};
@@ -81,75 +59,20 @@ ScheduledTest short_and_without_faults(ScheduledTest random) {
   return random;
 }
 
+RegressionTest with_rate(RegressionTest found, const SeedTries& tries) {
+  found.rate = {tries.failed, tries.tried};
+  found.test.runs = std::max(found.test.runs, found.rate.runs_to_rule_out().value_or(1));
+  return found;
+}
+
 class RegressionSearch {
  public:
   RegressionSearch(const ShrunkFailure& failure, Runner& runner)
       : failure_(failure), runner_(runner), budget_(budget_for(failure.plan)) {}
 
-  std::optional<RegressionTest> find() {
-    if (auto test = best_of(scenarios())) return test;
-    return is_of_expectation() ? std::nullopt : best_of(schedules());
-  }
+  std::optional<RegressionTest> find() { return best_of(schedules()); }
 
  private:
-  bool is_of_expectation() const {
-    return failure_.failure.name.kind == run_kind::kUnmetExpectation;
-  }
-
-  // The smallest test comes first, then the scenario that failed, and then those of the catalogue
-  // that have no other kinds of faults.
-  std::vector<ScheduledTest> scenarios() {
-    const TestPlan& least = failure_.least.plan;
-    std::vector<ScheduledTest> tests;
-    History history = failure_.history_of_least;
-    if (!traits_of(least.environment).runs_programs)
-      history =
-          runner_.run_one({.test = with_looks_for_leader(failure_.least), .wants_history = true})
-              .history;
-    for (std::vector<scenario::Step>& steps : retellings_of(least, history)) {
-      if (!is_of_expectation()) add_scenario({.steps = std::move(steps)}, least.nodes, tests);
-    }
-    if (!failure_.scenario.empty()) {
-      TestPlan& played = tests.emplace_back(random_test(failure_.plan, {})).plan;
-      played.time_limit = failure_.plan.time_limit;
-      played.scenario = failure_.scenario;
-      played.scenario_name = "regression";
-      // shrink_calls has already minimised such a scenario.
-      if (failure_.plan.scenario_name == "regression" && tests_api(played)) return {tests.back()};
-    }
-    std::set<std::string> faults;
-    for (const FaultPeriod& fault : fault_periods(history)) {
-      if (fault.kind != nullptr) faults.emplace(fault.kind->name);
-    }
-    for (const scenario::ShippedFile& file : scenario::shipped_files()) {
-      if (!file.is_in_catalogue() || !least.is_in_virtual_time()) continue;
-      const scenario::Scenario shipped = require(scenario::read_scenario(file.text));
-      if (tests_api(least) || file.name.starts_with("api-")) continue;  // Those draw their calls.
-      if (!add_scenario(shipped, std::max(least.nodes, 3), tests)) continue;
-      const TestPlan& plan = tests.back().plan;
-      if (!std::ranges::equal(plan.nemeses, faults) || !missing_promise(shipped, plan).empty())
-        tests.pop_back();
-    }
-    return tests;
-  }
-
-  // Adds a test of the recorded system, and returns true, if that can play the scenario.
-  bool add_scenario(const scenario::Scenario& steps, int nodes,
-                    std::vector<ScheduledTest>& tests) const {
-    TestPlan plan = failure_.plan;
-    plan.nodes = nodes;
-    plan.swarm = false;
-    plan.scenario = to_yaml(steps.without_options());
-    plan.scenario_name = "regression";
-    Fields kept = flags_with(PlanOption::of_cluster | PlanOption::of_system);
-    kept.insert({"--scenario", "--swarm"});
-    if (steps.steps.front().verb == "load") kept.insert({"--rate", "--values"});
-    const Result<TestPlan> whole = complete_plan(plan, kept);
-    if (!whole || find_obstacle(steps, *whole)) return false;
-    tests.push_back({.plan = *whole, .random = true});
-    return true;
-  }
-
   std::vector<ScheduledTest> schedules() const {
     std::vector<ScheduledTest> candidates;
     if (auto small = with_healthy_beginning(failure_.least, failure_.history)) {
@@ -201,7 +124,7 @@ class RegressionSearch {
   // `all` are the runs until now: with each seed that fails there, the test fails at once.
   std::optional<RegressionTest> proven(const ScheduledTest& test, SeedTries all) {
     RegressionTest result{test};
-    if (budget_.trials == 0) return RegressionTest{test, all.failed, all.tried};
+    if (budget_.trials == 0) return with_rate({test, all.failed, all.tried}, all);
     while (result.tried < budget_.trials && !runner_.is_stopped()) {
       const auto runs = static_cast<std::uint64_t>(test.runs);
       const std::uint64_t first = kSeedsOfTrials + static_cast<std::uint64_t>(result.tried) * runs;
@@ -213,7 +136,7 @@ class RegressionSearch {
     }
     if (5 * result.failed < 4 * result.tried || result.tried == 0) return std::nullopt;
     // The trials have shown more precisely how often a run fails.
-    result.test.runs = std::clamp(runs_needed(all.failed, all.tried), test.runs, 2 * test.runs);
+    result = with_rate(std::move(result), all);
     if (!test.plan.bugs.empty() && !holds_without_bugs(result.test)) return std::nullopt;
     return result;
   }
@@ -242,10 +165,6 @@ class RegressionSearch {
       // A candidate may be too small for real programs to start, and is undecided then.
       if (runner_.jobs() == 0) finished.outcome.rethrow();
       tries.add(finished.outcome, failure_.failure, finished.trial.test.plan.seed);
-      // There are many scenarios to try, so one that shows nothing is given up early.
-      const bool is_hopeless =
-          tries.undecided > 0 || (tries.failed == 0 && 4 * tries.tried >= most);
-      if (test.plan.has_steps() && enough > 1 && is_hopeless) return false;
       return tries.failed < enough && (tries.ops <= kMostOps || enough == 1);
     });
     return tries;

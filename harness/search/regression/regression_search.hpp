@@ -1,11 +1,12 @@
-// Finds a regression test for a failure that was shrunk: one that fails with most seeds, so that
-// small changes of the program or of Faultline do not hide the bug, and is valid without the bug.
-// The candidates are those of regression.hpp; each is run with many seeds. One thread.
+// Finds a regression test for a failure that no scenario has: one that fails with most seeds, so
+// that small changes of the program or of Faultline do not hide the bug, and is valid without the
+// bug. The candidates are those of regression.hpp; each is run with many seeds. One thread.
 #pragma once
 
 #include <optional>
 
 #include "harness/failures/same_failure.hpp"
+#include "harness/plan/failure_rate.hpp"
 #include "harness/run/schedule.hpp"
 #include "harness/search/engine/runner.hpp"
 
@@ -15,6 +16,7 @@ struct RegressionTest {
   ScheduledTest test;
   int failed = 0;  // of `tried` times, each with seeds of its own
   int tried = 0;
+  FailureRate rate = {};  // of single runs
 };
 
 struct ShrunkFailure {
@@ -22,13 +24,11 @@ struct ShrunkFailure {
   const TestPlan& plan;    // of the recorded run
   const History& history;  // of the recorded run
   const SameFailure& failure;
-  History history_of_least = {};
-  std::string scenario = {};  // The recorded run played these steps.
 };
 
-// Returns a scenario if one has the failure, and else the test that needs the fewest operations.
-// Returns nullopt if each candidate failed with too few seeds, was undecided with some, or was not
-// valid without the bugs that the plan switches on, or if the runner is stopped before.
+// Returns the test that needs the fewest operations. Returns nullopt if each candidate failed with
+// too few seeds, was undecided with some, or was not valid without the bugs that the plan switches
+// on, or if the runner is stopped before.
 std::optional<RegressionTest> find_regression_test(const ShrunkFailure& failure, Runner& runner);
 
 }  // namespace faultline

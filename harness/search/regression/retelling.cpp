@@ -285,6 +285,11 @@ std::vector<scenario::Step> with_tidy_labels(const std::vector<scenario::Step>& 
   std::set<std::string> given;
   std::set<std::string> used;
   for (const scenario::Step& step : steps) {
+    for (const scenario::Step* inner : all_steps(step.steps)) {
+      const auto its = scenario::labels_used_in(scenario::plain_text(inner->get("with")));
+      used.insert(its.begin(), its.end());
+      given.insert(scenario::plain_text(inner->get("as")));
+    }
     const auto labels = scenario::labels_used_in(scenario::plain_text(step.get("with")));
     if (!std::ranges::all_of(labels, [&](const auto& one) { return given.contains(one); }))
       continue;
@@ -304,8 +309,7 @@ std::vector<std::vector<scenario::Step>> retellings_of(const TestPlan& plan,
                                                        const History& history) {
   using scenario::Step;
   using scenario::step_with;
-  if (std::ranges::any_of(history, [](const Op& op) { return is_about_holds(op.f); })) return {};
-  if (tests_api(plan)) return {retold_calls(plan, history)};
+  if (std::ranges::count(history, kHoldThread, &Op::f) > 0) return {};
   std::vector<Step> quiet = scenario::Reteller(plan, false).retell(history);
   if (quiet.back().verb != "read") quiet.push_back(step_with("read", "all"));
   // Without load, nodes may never get to a point.
@@ -319,11 +323,8 @@ std::vector<std::vector<scenario::Step>> retellings_of(const TestPlan& plan,
     once.front() = step_with("writes", "1..10");
     once.push_back(
         step_with("await", traits_of(plan.environment).runs_programs ? "0s..4s" : "0s..1s"));
-    Step often = step_with("repeat", 5);
-    often.steps = once;
-    often.steps.push_back({"heal"});
     once.insert(once.begin(), {"load"});
-    all.insert(all.end(), {once, {{"load"}, often}});
+    all.push_back(std::move(once));
   }
   return all;
 }

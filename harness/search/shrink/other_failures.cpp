@@ -10,7 +10,9 @@ namespace faultline {
 
 void OtherFailures::add(const FoundFailure& found, const ScheduledTest& test) {
   const FailureName name = found.name();
-  const std::size_t size = ops_of(test).size();
+  constexpr std::size_t kLargerThanSchedules = 1'000'000;
+  const std::size_t size =
+      test.random ? kLargerThanSchedules + test.plan.scenario.text().size() : ops_of(test).size();
   const auto known = smallest_.find(name);
   if (known != smallest_.end() && known->second.size <= size) return;
   const std::string reason = printable(found.finding().reason);

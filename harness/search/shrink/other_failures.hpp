@@ -16,7 +16,7 @@ struct OtherFailure {
   FailureName name;
   std::string reason;
   std::string schedule;  // the text of a file
-  std::size_t size = 0;  // It has so many operations and faults.
+  std::size_t size = 0;  // for comparing tests
 };
 
 class OtherFailures {

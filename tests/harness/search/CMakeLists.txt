@@ -13,6 +13,8 @@ faultline_test(search_test LABEL unit SOURCES
   shrink_trials_test.cpp
   sources_test.cpp
   steering_test.cpp
+  step_edits_test.cpp
+  step_shrinking_test.cpp
   sweep_test.cpp
   LINK faultline_cli)
 # A program of its own: tests of whole runs handle signals, and its workers would inherit that.

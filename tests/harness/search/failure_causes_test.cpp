@@ -57,6 +57,25 @@ TEST(CausesOf, AKnownBugHidesNoOtherFailure) {
   EXPECT_TRUE(causes[1].known_bug_lines().empty());
 }
 
+TEST(CausesOf, FailuresWithOneShortCauseAreOneGroupUnlessBothAreCrashes) {
+  Campaign campaign;
+  campaign.cells = {{"kv api", "test"}};
+  const auto groups = [&campaign](const char* kind, const char* second_cause) {
+    std::vector<RunRecord> records;
+    for (const auto& [identity, cause] : {std::pair("a", "kill"), std::pair("b", second_cause)}) {
+      records.push_back({.number = records.size(),
+                         .verdict = Verdict::invalid,
+                         .failures = {{{"check", kind, identity, "why", identity, ""}}}});
+      records.back().short_test =
+          ShortTest{"", "", std::string("check: ") + kind + ": " + identity, cause, "", {}};
+    }
+    return causes_of(campaign, records).size();
+  };
+  EXPECT_EQ(groups("different-answers", "kill"), 1U);
+  EXPECT_EQ(groups("different-answers", "pause"), 2U);
+  EXPECT_EQ(groups("node-crashed", "kill"), 2U);
+}
+
 TEST(CausesOf, AnomaliesOfTransactionsInOneCombinationAreOneCause) {
   Campaign campaign;
   campaign.cells = {{"a append", "test"}, {"b append", "test"}};

@@ -100,7 +100,13 @@ nlohmann::json answer_about_messages(Supervisor& supervisor, Process& controller
   if (request.contains("take")) return next_messages(exchange.filter, request["take"]);
   if (request.contains("bell")) {
     if (supervisor.loading.takes_shortcuts && !exchange.filter.has_messages()) {
-      exchange.at_next_count = [bell = controller.file(request["bell"])] { bell->write("!"); };
+      // The controller's turn rounds the clock up to a whole microsecond. A run from the schedule
+      // has no such turn, so the bell waits for a moment at which that changes nothing.
+      exchange.at_next_count = [&world = supervisor.world,
+                                bell = controller.file(request["bell"])] {
+        const Time whole = (world.now() + kMicrosecond - 1) / kMicrosecond * kMicrosecond;
+        world.quietly_at(whole, [bell] { bell->write("!"); });
+      };
       return {{"rings", true}};
     }
   } else if (request.contains("leader")) {

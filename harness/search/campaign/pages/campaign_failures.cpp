@@ -3,6 +3,8 @@
 #include <fmt/format.h>
 
 #include "harness/core/tools/counted.hpp"
+#include "harness/core/tools/own_command.hpp"
+#include "harness/report/failure_story.hpp"
 #include "harness/report/results.hpp"
 #include "harness/search/campaign/pages/sweep_report.hpp"
 
@@ -25,6 +27,16 @@ std::string faults_text(const RunCounts& counts) {
     if (times > 0) text += fmt::format("{}{} {}", text.empty() ? "" : ", ", kind, times);
   }
   return text;
+}
+
+std::string command_of(const ShortTest& test) {
+  return own_command("test " + shell_word(test.file.string()));
+}
+
+std::string steps_and_story(const ShortTest& test) {
+  const std::size_t begin = ("\n" + test.steps).find("\nsteps:\n");
+  const std::string steps = begin == std::string::npos ? "" : test.steps.substr(begin) + "\n";
+  return steps + stored_story(test.run);
 }
 
 std::string reason_of(const CampaignSummary& summary) {

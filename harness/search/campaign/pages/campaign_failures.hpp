@@ -17,6 +17,11 @@ std::string failure_text(const RunRecord& record);
 // Returns how many faults of each kind the runs had: "kill 31, partition 0".
 std::string faults_text(const RunCounts& counts);
 
+// Returns the command that plays a short test.
+std::string command_of(const ShortTest& test);
+// Returns the steps of a short test, if it is a scenario, and the story of its shortest run.
+std::string steps_and_story(const ShortTest& test);
+
 // "3 of 1000 runs"
 std::string reason_of(const CampaignSummary& summary);
 // "INVALID: 3 of 1000 runs, 12 of them did not take place"

@@ -45,6 +45,10 @@ JUnitCase case_of(const RunRecord& record) {
   test.text =
       fmt::format("{}\n\nrun     {}\nrepeat  {}\n", reason,
                   record.kept.empty() ? "not kept" : record.kept, own_command(record.repeat));
+  if (const std::optional<ShortTest>& shrunk = record.short_test) {
+    test.text += fmt::format("short   {}\n\n{}\nThe whole run:\n", command_of(*shrunk),
+                             steps_and_story(*shrunk));
+  }
   if (const std::string text = stored_story(record.kept); !text.empty()) test.text += "\n" + text;
   if (const std::string text = counterexample(record); !text.empty()) test.text += "\n" + text;
   return test;
@@ -223,7 +227,7 @@ std::string markdown_of(const Campaign& campaign, const std::vector<RunRecord>& 
     RunResult& run = runs.emplace_back(result_of_record(campaign, record));
     if (runs.size() > kMostSummaryRuns) continue;
     run.counterexample = counterexample(record);
-    run.story = stored_story(record.kept);
+    run.story = record.short_test ? steps_and_story(*record.short_test) : stored_story(record.kept);
   }
   append_failures(text, runs);
   return text;

@@ -95,6 +95,11 @@ Json causes(const CampaignState& state, const CampaignSummary& summary, const fs
     json["shared"] = traits_json(cause.shared);
     json["also"] = cause.also;
     json["bugs"] = cause.known_bug_lines();
+    if (const ShortTest* const test = cause.short_test()) {
+      json["short"] = {{"command", command_of(*test)},
+                       {"text", steps_and_story(*test)},
+                       {"rate", test->rate.text()}};
+    }
     all.push_back(std::move(json));
   }
   return all;

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "harness/failures/same_failure.hpp"
+#include "harness/plan/failure_rate.hpp"
 #include "harness/search/shrink/other_failures.hpp"
 #include "harness/search/shrink/shrink.hpp"
 #include "harness/session/single_run.hpp"
@@ -19,6 +20,7 @@ struct ShrinkEnd {
     int runs = 1;
     int failed = 0;  // of `tried` times, each with other seeds
     int tried = 0;
+    FailureRate rate = {};      // of single runs
     std::string scenario = {};  // If the test is a scenario, this is its own file,
     std::string steps = {};     // and this its text.
   };
@@ -32,10 +34,12 @@ struct ShrinkEnd {
 
   Verdict verdict = Verdict::unknown;
   SameFailure failure;
+  SameFailure seen;      // in the recorded run; `failure` may be an earlier finding of that run
   std::string recorded;  // the directory of the run that was shrunk
   Extent before;
   std::string schedule;  // a file
   std::string command;   // that runs it
+  std::string replay;    // the arguments that ask whether the bug is gone
   std::vector<Other> others;
   Test test;
   std::string why_exact;

@@ -1,4 +1,4 @@
-#include "harness/cli/shrink_output.hpp"
+#include "harness/cli/shrink/shrink_output.hpp"
 
 #include <fmt/format.h>
 
@@ -35,11 +35,10 @@ Json to_json(const Extent& extent) {
 }
 
 Json to_json(const ShrinkEnd::Test& test) {
-  return {{"file", test.file},
-          {"repeat", own_command("test --schedule " + shell_word(test.file))},
-          {"runs", test.runs},
-          {"failed", test.failed},
-          {"tried", test.tried}};
+  return {
+      {"file", test.file},   {"repeat", own_command("test --schedule " + shell_word(test.file))},
+      {"runs", test.runs},   {"failed", test.failed},
+      {"tried", test.tried}, {"failed-in", test.rate.text()}};
 }
 
 Json to_json(const ShrinkEnd::Other& other) {
@@ -73,10 +72,12 @@ std::string extent_text(const Extent& extent) {
 }
 
 void print_schedule(const ShrinkEnd& end, const Shrunk& shrunk, const StoredRun& last) {
-  print_judgement(last.judgement, shrunk.test.plan, last.run);
+  TestPlan plan = shrunk.test.plan;
+  plan.failed_with = end.failure.name.kind;  // Then nobody is told to shrink this run.
+  print_judgement(last.judgement, plan, last.run);
   fmt::print("\n");
   if (shrunk.test.random) {
-    fmt::print("An expectation depends on all steps before it, so none was removed\n");
+    fmt::print("An expectation depends on all steps before it, so none of those was removed\n");
     return;
   }
   print_table(end.before, extent_of(shrunk.test));
@@ -90,15 +91,24 @@ void print_schedule(const ShrinkEnd& end, const Shrunk& shrunk, const StoredRun&
 }
 
 void print_rest(const ShrinkEnd& end) {
-  if (!end.test.steps.empty())
-    fmt::print("\nThis scenario has the same failure:\n\n{}\n", end.test.steps);
+  const bool is_earlier = end.failure.name != end.seen.name;
+  if (is_earlier) {
+    fmt::print("\nThe run had an earlier finding than {}, and the short test has that one: {}\n",
+               failure_text(end.seen.name), failure_text(end.failure.name));
+  }
+  if (!end.test.steps.empty()) {
+    fmt::print("\nThis scenario has {} failure:\n\n{}\n", is_earlier ? "the earlier" : "the same",
+               end.test.steps);
+  }
   fmt::print("  for CI   {}\n", end.test.command);
-  if (end.test.tried == 0) {
+  if (end.test.failed == 0) {
     fmt::print("           this test repeats only that run: {}\n", end.why_exact);
   } else {
     fmt::print("           up to {} runs; the test failed with {} of {} other seeds\n",
                end.test.runs, end.test.failed, end.test.tried);
   }
+  if (end.test.rate.runs_to_rule_out())
+    fmt::print("  then     fix the bug, and ask whether it is gone: {}\n", own_command(end.replay));
   if (end.verdict != Verdict::invalid) {
     fmt::print("In the last run {} did not find {}\n", end.failure.name.check,
                failure_text(end.failure.name));
@@ -117,6 +127,7 @@ void print_json(const ShrinkEnd& end, const Shrunk& shrunk, const StoredRun& las
             {"checker", end.failure.name.check},
             {"kind", end.failure.name.kind}};
   if (!end.failure.name.identity.empty()) json["identity"] = end.failure.name.identity;
+  if (end.failure.name != end.seen.name) json["instead_of"] = end.seen.name.kind;
   json["recorded"] = end.recorded;
   json["run"] = last.run.path().string();
   json["schedule"] = end.schedule;

@@ -1,0 +1,20 @@
+// The drafts with which the shrinking of steps may begin, the most promising one first. Whether one
+// of them fails is for the caller to see.
+#pragma once
+
+#include <vector>
+
+#include "harness/search/shrink/draft.hpp"
+#include "harness/search/shrink/shrink_search.hpp"
+
+namespace faultline {
+
+// Returns the steps that the run has played, or those that retell its history. It returns none for
+// a timed run in the simulator or in real time, whose schedule is cheaper to shrink first.
+std::vector<Draft> drafts_of_run(const FailedRun& run);
+
+// Returns the retellings of a shrunk schedule, and the scenarios of the catalogue that have the
+// same kinds of faults. `history` is that of the schedule, and names its leaders.
+std::vector<Draft> drafts_of_schedule(const FailedRun& run, int nodes, const History& history);
+
+}  // namespace faultline
