@@ -302,6 +302,7 @@ class ApiTrial {
                                  : "",
           false});
     }
+    if (answers == 0 && !death().empty()) return;
     rows_.add(local::Finding{"api compared", answers > 0,
                              fmt::format("{} answers ({})", answers, fmt::join(occasions, ", ")),
                              "at least one read must be answered, and must not be in \"varies\"",

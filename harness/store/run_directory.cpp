@@ -69,7 +69,10 @@ std::optional<fs::path> run_at(fs::path path) {
   if (fs::is_directory(path / kLatest, error)) path /= kLatest;
   if (fs::is_symlink(path, error)) path = path.parent_path() / fs::read_symlink(path, error);
   if (error || !is_run(path)) return std::nullopt;
-  return path;
+  // The failure of a search may lie outside of the folder that has the link.
+  const bool leaves = std::ranges::count(path, "..") > 0 && path.begin()->string() != "..";
+  return leaves && equivalent(path, path.lexically_normal(), error) ? path.lexically_normal()
+                                                                    : path;
 }
 
 // The directories of all runs under `root`, the newest first.

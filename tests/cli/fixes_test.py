@@ -55,14 +55,16 @@ class Fixes(Edits):
 
     def test_a_short_test_tells_an_edit_from_a_fix(self):
         self.run_program("test stale.yaml --target store", 1)
-        self.run_program("shrink --test short.yaml --for 60", 1)
+        failed = (self.here / "results/latest").resolve()
+        self.run_program("shrink --test short.yaml --attempts 1", 1)
         text = (self.here / "short.yaml").read_text()
         self.assertLessEqual(self.count_steps("short.yaml"), 7, text)
         self.assertNotRegex(text, "pause|restart|expect: elections")
         self.assertRegex(text, r'failed-with: "linearizable: stale-read"\nfailed-in: \d+ of \d+')
 
-        self.edit("store/server.py", "json.dumps(kept))", "json.dumps(kept)); print('saved')")
-        self.assertRegex(self.run_program("replay", 1).stdout, r"It still fails, in \d+ of \d+")
+        self.edit("store/server.py", "json.dumps(kept))", "json.dumps(kept)); print(*kept)")
+        said = self.run_program(f"replay {failed}", 1).stdout
+        self.assertRegex(said, r"It still fails, in \d+ of \d+ runs")
         self.edit("store/server.py", SHORTCUT, "")
         self.assertEqual(self.answer(0), "gone")
         self.assertIn("show that this is gone", self.run_program("test short.yaml").stdout)

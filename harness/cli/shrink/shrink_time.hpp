@@ -18,12 +18,12 @@ class ShrinkTime {
       : limit_(limit), grace_(has_grace ? 10 * kSecond : 0) {}
 
   Duration spent() const { return (SteadyClock::now() - begin_) / std::chrono::nanoseconds(1); }
-  SteadyClock::time_point end_of_steps() const { return at(limit_ / 100 * 85); }
+  SteadyClock::time_point end_of_steps() const { return at(limit_ / 100 * 90); }
 
   // The user has a test by now, and should not wait much longer for its schedule.
   void begin_after_steps() {
     constexpr Duration kMinTime = 20 * kSecond;
-    after_steps_ = std::min(limit_ / 100 * 95, spent() + std::max(kMinTime, spent() / 2));
+    after_steps_ = std::min(limit_ / 100 * 97, spent() + std::max(kMinTime, spent() / 2));
   }
   // Returns when the search for a schedule ends. The rest is for the last run, which begins at the
   // start, and for the regression test.

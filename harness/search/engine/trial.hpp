@@ -64,6 +64,7 @@ struct TrialOutcome {
   std::vector<Reached> reached = {};
   Ingredients ingredients = {};
   History history = {};     // It is empty unless the trial wants it.
+  std::size_t played_steps = 0;  // the lines of kStepsFile
   std::string survey = {};  // It is empty unless the plan asks for it.
   std::string machine_files = {};  // A scenario on real programs has this file of its run.
   std::string output = {};  // This is what its worker printed.

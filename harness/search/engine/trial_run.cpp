@@ -150,12 +150,17 @@ class TrialRun {
     if (trial_.wants_history) outcome.history = history;
   }
 
+  static void count_steps(std::string_view lines, TrialOutcome& outcome) {
+    outcome.played_steps = static_cast<std::size_t>(std::ranges::count(lines, '\n'));
+  }
+
   void record(const std::string& results, TrialOutcome& outcome) const {
     const RunDirectory run = begin(results, outcome);
     outcome.tally = record_into(run, plan_, trial_.test.given());
     outcome.points = stored_points(run);
     outcome.system = system_of_run(plan_, run);
     if (const auto survey = Source::open(run.file(kSurveyFile))) outcome.survey = survey->text();
+    if (const auto steps = Source::open(run.file(kStepsFile))) count_steps(steps->text(), outcome);
     if (const auto used = Source::open(run.file(kMachineFiles)))
       outcome.machine_files = used->text();
     const RecordedHistory history = read_history(run);
@@ -179,6 +184,7 @@ class TrialRun {
     outcome.tally = done.tally;
     outcome.points = done.points;
     outcome.survey = done.survey;
+    count_steps(done.steps, outcome);
     if (!plan_.requirements.empty()) {
       outcome.judgement.requirements = check_requirements(plan_, performance_of(done.history));
     }

@@ -6,8 +6,27 @@
 
 #include "harness/core/scenario_op.hpp"
 #include "harness/planning/assembly.hpp"
+#include "harness/recordings/recorded_run.hpp"
+#include "harness/scenario/language.hpp"
+#include "harness/scenario/scenario_reader.hpp"
 
 namespace faultline {
+namespace {
+
+// It errs on the high side, since a heal that has nothing to do leaves no line.
+int turns_of(const TestPlan& plan, const TrialOutcome& outcome) {
+  const StepList& steps = scenario::steps_of(plan)->steps;
+  if (steps.size() > 1 || steps.front().verb != "repeat") return 1;
+  const auto all = static_cast<int>(scenario::count_in(steps.front().get("times"))->max);
+  if (stop_reason(outcome.history) != kViolation) return all;
+  const auto lines = std::ranges::count_if(steps.front().steps, [](const scenario::Step& step) {
+    return verb_of(step).kind != scenario::Verb::Kind::heal;
+  });
+  return std::min(
+      all, static_cast<int>(outcome.played_steps) / std::max(static_cast<int>(lines), 1) + 1);
+}
+
+}  // namespace
 
 void DraftTrials::use(Runner& runner, std::optional<std::uint64_t> start_seed) {
   runner_ = &runner;
@@ -25,9 +44,11 @@ std::optional<DraftFailure> DraftTrials::judge(FinishedTrial finished) {
   ++runs_;
   on_run_();
   const Report& report = finished.outcome.report();
+  const TestPlan& plan = finished.trial.test.plan;
+  const int turns = turns_of(plan, finished.outcome);
   for (const SameFailure& failure : wanted_) {
     if (failure.is_in(report))
-      return DraftFailure{finished.trial.test.plan, failure, std::move(finished.outcome.history)};
+      return DraftFailure{plan, failure, std::move(finished.outcome.history), turns};
   }
   for (const FoundFailure& other : wanted_.front().others_in(report))
     others_.add(other, finished.trial.test);
@@ -71,6 +92,7 @@ DraftTally DraftTrials::measure(const Draft& draft, int most,
     const std::optional<DraftFailure> failure = judge(std::move(finished));
     tally.missed += failure ? 0 : 1;
     if (!failure) return goes_on(tally);
+    tally.most_turns = std::max(tally.most_turns, failure->turns);
     auto& [count, shortest] = seen.try_emplace(failure->failure.name, 0, *failure).first->second;
     if (failure->history.size() < shortest.history.size()) shortest = *failure;
     const bool is_most_wanted = failure->failure.name == wanted_.front().name;

@@ -20,6 +20,9 @@ struct DraftFailure {
   TestPlan plan;  // with the seed that failed
   SameFailure failure;
   History history;
+  // About so many turns of its loop were played. A run ends at most failures, but a few kinds show
+  // only after its last turn.
+  int turns = 1;
 };
 
 struct DraftTally {
@@ -28,6 +31,7 @@ struct DraftTally {
   std::optional<DraftFailure> shortest = {};  // the run with the fewest events
   int missed = 0;                             // the runs without any wanted failure
   int passed = 0;
+  int most_turns = 0;  // of the runs that failed
 };
 
 class DraftTrials {

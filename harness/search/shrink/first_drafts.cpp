@@ -71,7 +71,8 @@ class DraftList {
   // of a lost write does. The first steps stay, since they may start the load or the holds.
   void add_loops(Scenario scenario, const Fields& kept) {
     constexpr std::size_t kFirstSteps = 2;
-    constexpr std::size_t kWindow = 3 * kMaxWhole;
+    constexpr std::size_t kShortestEnd = 12;
+    constexpr std::size_t kWindow = 48;
     scenario.is_lenient = true;
     std::optional<Draft> whole = Draft::of(plan_, kept, scenario);
     if (!whole || !can_loop(scenario.steps)) return;
@@ -82,7 +83,7 @@ class DraftList {
       })));
     };
     const std::size_t size = whole->size();
-    for (std::size_t length = kMaxWhole; length + kMaxWhole / 2 < size; length *= 2)
+    for (std::size_t length = kShortestEnd; length + length / 4 < size; length += length * 2 / 5)
       add_part(size - length, size);
     all_.push_back(*whole);
     for (std::size_t end = size; end > kWindow;) {

@@ -1,6 +1,9 @@
 #include "harness/search/shrink/shrink_steps.hpp"
 
 #include <algorithm>
+#include <array>
+#include <bit>
+#include <climits>
 #include <utility>
 
 #include "harness/plan/environment_traits.hpp"
@@ -19,10 +22,17 @@ constexpr int kMaxEffort = 8;          // the largest factor for both, if nothin
 constexpr std::size_t kShort = 6;      // the size up to which a draft gets no extra effort
 constexpr std::size_t kMaxParts = 16;  // see drop_parts()
 
+// What speaks against a candidate having failed by mere luck. The next one must be as good.
+enum class Trust : std::uint8_t {
+  none,
+  likely,  // It has failed early in its loop, or once more with another seed.
+  sure     // It has no loop, and has failed with every seed so far.
+};
+
 struct Candidate {
   Draft draft;
   DraftFailure run;
-  bool is_confirmed = false;  // It has failed once more, with one of two other seeds.
+  Trust trust = Trust::none;
 };
 
 struct MeasuredDraft {
@@ -48,7 +58,7 @@ class StepShrinker {
     with_runner(50, start, [this] { find_beginning(); });
     if (chain_.empty()) return {std::nullopt, trials_.runs()};
     bool is_minimal = false;
-    with_runner(70, start, [&] {
+    with_runner(75, start, [&] {
       if (search_.reduces) reduce();
       is_minimal = search_.reduces && !trials_.is_stopped();
     });
@@ -63,6 +73,7 @@ class StepShrinker {
 
  private:
   const Draft& best() const { return chain_.back().draft; }
+  Trust trust() const { return chain_.back().trust; }
   EnvironmentTraits traits() const { return traits_of(search_.drafts.front().options.environment); }
 
   // The work ends when that share of the whole time has passed.
@@ -96,11 +107,24 @@ class StepShrinker {
     next = found ? found->first / seeds + 1 : end;
     if (!found) return std::nullopt;
     Candidate candidate{*draft_at(found->first), std::move(found->second)};
-    const auto has_not_failed = [](const DraftTally& tally) { return tally.rate.failed == 0; };
-    const int tries = 2 * static_cast<int>(candidate.draft.turns == 0 ? seeds : 1);
-    candidate.is_confirmed =
-        !has_not_failed(trials_.measure(candidate.draft, tries, has_not_failed));
+    candidate.trust = trust_in(candidate, static_cast<int>(seeds));
     return candidate;
+  }
+
+  Trust trust_in(const Candidate& candidate, int seeds) {
+    const Draft& draft = candidate.draft;
+    // A long draft has few turns, and gets more as it shrinks.
+    if (draft.turns > 0 && (draft.turns < kTurns || 4 * candidate.run.turns <= 3 * draft.turns))
+      return Trust::likely;
+    const bool may_be_sure = draft.turns == 0 && (chain_.empty() || trust() == Trust::sure);
+    const int streak = !may_be_sure ? 0 : draft.size() > kMaxParts ? 1 : 3;
+    const int tries = std::max(streak, 2 * (draft.turns == 0 ? seeds : 1));
+    const DraftTally tally = trials_.measure(draft, tries, [&](const DraftTally& so_far) {
+      if (so_far.missed == 0) return so_far.rate.tried < streak;
+      return so_far.rate.failed == 0 && (chain_.empty() || trust() != Trust::sure);
+    });
+    if (may_be_sure && tally.missed == 0 && tally.rate.tried >= streak) return Trust::sure;
+    return tally.rate.failed > 0 ? Trust::likely : Trust::none;
   }
 
   void find_beginning() {
@@ -110,8 +134,8 @@ class StepShrinker {
       for (std::size_t next = 0; next < search_.drafts.size();) {
         std::optional<Candidate> found =
             next_failing(next, search_.drafts.size(), static_cast<std::size_t>(effort_), draft_at);
-        if (found && (found->is_confirmed || chain_.empty())) chain_ = {std::move(*found)};
-        if (!chain_.empty() && chain_.back().is_confirmed) return;
+        if (found && (chain_.empty() || found->trust > trust())) chain_ = {std::move(*found)};
+        if (found && (trust() > Trust::none || best().turns > 0)) return;
       }
       if (!chain_.empty()) return;
     }
@@ -121,8 +145,8 @@ class StepShrinker {
   std::size_t accept_first(std::size_t next, std::size_t end,
                            const std::function<std::optional<Draft>(std::size_t)>& draft_at) {
     while (auto found = next_failing(next, end, static_cast<std::size_t>(effort_), draft_at)) {
-      if (!found->is_confirmed && chain_.back().is_confirmed) continue;
-      chain_.back().run.history.clear();
+      if (found->trust < trust()) continue;
+
       chain_.push_back(std::move(*found));
       return next - 1;
     }
@@ -184,6 +208,19 @@ class StepShrinker {
     }
   }
 
+  // The steps end at the failure, so its cause is mostly near their end. Few tries gain as much as
+  // these, so they are worth a second seed.
+  void drop_beginning() {
+    constexpr std::array<std::size_t, 7> kPercents{50, 33, 66, 50, 40, 75, 60};
+    while (best().turns > 0 && best().size() > kMaxParts) {
+      const auto keeping_end = [&](std::size_t i) {
+        const std::size_t first = best().size() * (100 - kPercents.at(i)) / 100;
+        return keeping([=](std::size_t position) { return position >= first; });
+      };
+      if (accept_first(0, kPercents.size(), keeping_end) == kPercents.size()) return;
+    }
+  }
+
   void drop_steps() {
     for (std::size_t before = 0; before != best().size() && !trials_.is_stopped();) {
       before = best().size();
@@ -194,6 +231,7 @@ class StepShrinker {
 
   // Fewer clients and nodes make each later run cheaper, but fewer steps gain more.
   void reduce() {
+    drop_beginning();
     drop_kinds_of_calls();
     drop_steps();
     take_edits([this] { return with_fewer_references(best(), chain_.back().run.history); });
@@ -209,40 +247,68 @@ class StepShrinker {
     take_edits([this] { return with_one_option_less(best()); });
   }
 
-  DraftTally measure(Draft draft, int turns, bool may_give_up) {
-    const bool is_real = !draft.options.is_in_virtual_time();
-    const int usual = is_real ? 4 : turns > 1 ? 10 : 16;
-    const int most = is_real ? 6 : traits().runs_programs ? 40 : 200;
+  // A step that never happens would make the test unknown once the bug is fixed.
+  Draft settled(Draft draft, int turns) {
+    draft.turns = std::min(turns, kTurns / 2);
+    draft.scenario.is_lenient |= turns > 1;
+    draft.scenario.steps = with_optional_steps(draft.scenario.steps, trials_.unplayed_steps(draft));
     draft.turns = turns;
+    return draft;
+  }
+
+  // It gives up after more than `max_missed` runs without the failure.
+  DraftTally measure(const Draft& draft, int max_missed = INT_MAX) {
+    const bool is_real = !draft.options.is_in_virtual_time();
+    const int usual = is_real ? 4 : draft.turns > 1 ? 10 : 12;
+    const int most = is_real ? 6 : traits().runs_programs ? 40 : 200;
     return trials_.measure(draft, most, [=](const DraftTally& tally) {
-      if (may_give_up && tally.missed > 0) return false;
-      return tally.rate.tried < usual || tally.rate.failed < 4;
+      return tally.missed <= max_missed && (tally.rate.tried < usual || tally.rate.failed < 4);
     });
   }
 
-  // A test without a loop is easier to read. A loop gets four times the turns with which it mostly
-  // fails, since an edit of the program may make its bug rarer.
-  DraftTally with_best_turns(Draft draft) {
-    constexpr int kMaxSteps = 1500;
-    const int once = std::min(draft.turns, 1);
-    const bool may_loop = can_loop(draft.scenario.steps) && search_.reduces;
-    const int affordable = std::max(2, kMaxSteps / static_cast<int>(draft.size() + 2));
-    Draft looped = draft;
-    looped.turns = std::min(kTurns, affordable);
-    looped.scenario.is_lenient = true;
-    const auto settled = [this](Draft one) {
-      one.scenario.steps = with_optional_steps(one.scenario.steps, trials_.unplayed_steps(one));
-      return one;
-    };
-    draft.turns = once;
-    draft = settled(std::move(draft));
-    DraftTally plain = measure(draft, once, may_loop);
-    if (!may_loop || plain.missed == 0) return plain;
-    looped = settled(std::move(looped));
-    const auto is_frequent = [](const DraftTally& tally) { return tally.missed < 2; };
-    const int factor = is_frequent(trials_.measure(looped, 6, is_frequent)) ? 4 : 16;
-    DraftTally tally = measure(looped, std::min(factor * kTurns, affordable), false);
-    return tally.rate.failed > 0 || once > 0 ? tally : measure(draft, once, false);
+  // A run that ends at its failure costs no more with many turns, and is the same run with any
+  // number that reaches its failure. So the loop then gets four times the turns that any run has
+  // needed, since an edit of the program may make the bug rarer. Other runs cost all of their
+  // turns.
+  DraftTally measure_loop(const Candidate& candidate) {
+    constexpr int kMaxSteps = 2000;
+    const int most = std::max(2, kMaxSteps / static_cast<int>(candidate.draft.size() + 2));
+    const bool ends_early = stop_reason(candidate.run.history) == kViolation;
+    Draft draft = settled(candidate.draft, std::min((ends_early ? 8 : 2) * kTurns, most));
+    DraftTally tally = measure(draft, ends_early ? INT_MAX : 0);
+    if (!ends_early && tally.missed > 0) {
+      draft.turns = std::min(4 * draft.turns, most);
+      if (DraftTally more = measure(draft); more.rate.failed >= tally.rate.failed)
+        tally = std::move(more);
+    }
+    if (!tally.shortest || stop_reason(tally.shortest->history) != kViolation) return tally;
+    TestPlan& plan = tally.shortest->plan;
+    const int needed = tally.missed > 0 ? draft.turns : std::max(tally.most_turns, kTurns / 2);
+    draft.turns =
+        std::min(4 * static_cast<int>(std::bit_ceil(static_cast<unsigned>(needed))), most);
+    plan = draft.plan(plan.seed).value_or(plan);
+    return tally;
+  }
+
+  // A test without a loop is easier to read, if it fails every time. The form in which the
+  // candidate has failed is measured first, since time may run out.
+  DraftTally with_best_turns(const Candidate& candidate, bool may_go_back) {
+    const Draft& draft = candidate.draft;
+    if (!can_loop(draft.scenario.steps) || !search_.reduces)
+      return measure(settled(draft, draft.turns));
+    if (draft.turns > 0) {
+      DraftTally looped = measure_loop(candidate);
+      if (looped.missed > 0) return looped;
+      DraftTally plain = measure(settled(draft, 1), 0);
+      return plain.missed > 0 || trials_.is_stopped() ? looped : plain;
+    }
+    DraftTally plain = measure(settled(draft, 0), may_go_back ? 0 : 2);
+    if (plain.missed == 0 || may_go_back) return plain;
+    DraftTally looped = measure_loop(candidate);
+    const bool is_better =
+        looped.rate.failed * plain.rate.tried > plain.rate.failed * looped.rate.tried;
+    if (is_better) return looped;
+    return plain.missed > 2 && !trials_.is_stopped() ? measure(settled(draft, 0)) : plain;
   }
 
   // The bugs of a built-in target can be switched off, to see that the test passes without them.
@@ -267,7 +333,9 @@ class StepShrinker {
       if (result.tally.rate.failed > 0 &&
           candidate.draft.size() > std::max(kMaxReadable, best().size()))
         break;
-      MeasuredDraft measured{&candidate, with_best_turns(candidate.draft)};
+      MeasuredDraft measured{
+          &candidate,
+          with_best_turns(candidate, candidate.trust == Trust::sure && back < chain_.size())};
       const bool is_better = result.candidate == nullptr || measured.share() > result.share();
       if (is_better && holds_without_bugs(measured.tally)) result = std::move(measured);
       if (trials_.is_stopped()) break;

@@ -54,6 +54,17 @@ void keep_givers_of_names(const std::vector<const Step*>& all, std::vector<bool>
   }
 }
 
+// A load that never ends would make each later run many times as expensive.
+void keep_ends_of_loads(const std::vector<const Step*>& all, std::vector<bool>& is_kept) {
+  bool is_on = false;
+  for (std::size_t i = 0; i < all.size(); ++i) {
+    if (all[i]->verb != "load") continue;
+    const bool ends = scenario::is_among(scenario::plain_text(all[i]->get("state")), "off false");
+    if (ends) is_kept[i] = is_on;
+    if (is_kept[i]) is_on = !ends;
+  }
+}
+
 // A function of the workload, such as `write: 7` or `call: createBox`.
 bool is_function(const Step& step) {
   return verb_of(step).name.empty();
@@ -89,6 +100,7 @@ StepList kept_steps(const StepList& steps, const std::function<bool(std::size_t)
   std::vector<bool> is_kept(all.size());
   for (std::size_t i = 0; i < all.size(); ++i) is_kept[i] = keeps(i);
   keep_givers_of_names(all, is_kept);
+  keep_ends_of_loads(all, is_kept);
   std::size_t position = 0;
   return with_tidy_labels(edited(steps, [&](Step&) -> bool { return is_kept[position++]; }));
 }

@@ -16,7 +16,8 @@ using StepList = std::vector<scenario::Step>;
 std::size_t count_steps(const StepList& steps);
 
 // Returns the steps whose positions are kept. A group goes with its last step, and a call goes with
-// the call whose answer it needs. A step that uses a name keeps the step that gives it.
+// the call whose answer it needs. A step that uses a name keeps the step that gives it, and a
+// `load` keeps its end.
 StepList kept_steps(const StepList& steps, const std::function<bool(std::size_t position)>& keeps);
 
 // Returns the steps without their expectations. An expectation holds only after all steps before
