@@ -2,18 +2,17 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <charconv>
 
 namespace faultline {
 
 std::optional<FailureRate> FailureRate::parse(std::string_view text) {
   constexpr int kMaxTried = 1'000'000;
-  constexpr std::string_view kOf = " of ";
-  const std::size_t middle = text.find(kOf);
-  if (middle == std::string_view::npos) return std::nullopt;
   FailureRate rate;
-  std::from_chars(text.begin(), text.end(), rate.failed);
-  std::from_chars(text.substr(middle + kOf.size()).begin(), text.end(), rate.tried);
+  const char* const rest = std::from_chars(text.begin(), text.end(), rate.failed).ptr;
+  const auto is_digit = [](char c) { return c >= '0' && c <= '9'; };
+  std::from_chars(std::find_if(rest, text.end(), is_digit), text.end(), rate.tried);
   const bool is_whole =
       text == rate.text() || text == fmt::format("{} of {}", rate.failed, rate.tried);
   if (!is_whole || rate.failed < 0 || rate.failed > rate.tried || rate.tried > kMaxTried)

@@ -121,7 +121,8 @@ class ShrinkJob {
     const bool are_calls = tests_api(plan());
     say(fmt::format("shrinking the {} of {}", are_calls ? "calls" : "steps", end_.recorded));
     LiveLine line;
-    StepSearch search{std::move(drafts), std::move(wanted), runner_options(end)};
+    StepSearch search{std::move(drafts), std::move(wanted), runner_options(end),
+                      plan().start_seed.value_or(plan().seed)};
 
     // A read fails its expectation as well if the write before it is left out.
     search.reduces = !is_of_expectation() && (plan().is_in_virtual_time() || are_calls);
@@ -289,9 +290,9 @@ class ShrinkJob {
       return {
           {.plan = steps_->run.plan, .random = true, .runs = runs}, rate.failed, rate.tried, rate};
     }
-    // The steps of a scenario say more than their times do.
-    RegressionTest exact{failed_.scenario.empty() || failed_.recorded.schedule ? least
-                                                                               : whole_test()};
+    // The steps of a scenario say more than their times do, but nobody can read a whole walk.
+    const bool has_steps = !failed_.scenario.empty() && !failed_.recorded.schedule;
+    RegressionTest exact{has_steps && !plan().is_walk() ? whole_test() : least};
     exact.test.schedule.ending = Schedule::Ending::whole;  // or it could never be valid
     exact.test.runs = search.runs_to_fail;
     return exact;

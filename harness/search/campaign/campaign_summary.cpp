@@ -213,11 +213,6 @@ Json to_json(const CampaignSummary& summary) {
     if (!cause.line.empty()) json["causes"].back()["failure"] = cause.line;
     if (!cause.kind.empty()) json["causes"].back()["kind"] = cause.kind;
     if (!cause.known_bugs.empty()) json["causes"].back()["known-bugs"] = cause.known_bugs;
-    if (const ShortTest* const test = cause.short_test()) {
-      json["causes"].back()["short"] = {{"test", test->file.string()},
-                                        {"run", test->run.string()},
-                                        {"failed-in", test->rate.text()}};
-    }
     if (!cause.also.empty()) json["causes"].back()["also"] = cause.also;
   }
   json["requirements"] = Json::array();

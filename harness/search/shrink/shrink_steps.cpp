@@ -53,12 +53,10 @@ class StepShrinker {
         }) {}
 
   StepResult shrink() {
-    const TestPlan& plan = search_.drafts.front().options;
-    const std::optional<std::uint64_t> start = plan.seed;
-    with_runner(50, start, [this] { find_beginning(); });
+    with_runner(50, search_.start_seed, [this] { find_beginning(); });
     if (chain_.empty()) return {std::nullopt, trials_.runs()};
     bool is_minimal = false;
-    with_runner(75, start, [&] {
+    with_runner(75, search_.start_seed, [&] {
       if (search_.reduces) reduce();
       is_minimal = search_.reduces && !trials_.is_stopped();
     });

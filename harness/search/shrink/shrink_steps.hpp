@@ -17,10 +17,11 @@
 namespace faultline {
 
 struct StepSearch {
-  std::vector<Draft> drafts;        // see first_drafts.hpp
-  std::vector<SameFailure> wanted;  // see DraftTrials
-  RunnerOptions runner;             // Its `end` must be set.
-  bool reduces = true;              // Otherwise the first draft that fails is only measured.
+  std::vector<Draft> drafts;                     // see first_drafts.hpp
+  std::vector<SameFailure> wanted;               // see DraftTrials
+  RunnerOptions runner;                          // Its `end` must be set.
+  std::optional<std::uint64_t> start_seed = {};  // the start that the candidates share
+  bool reduces = true;  // Otherwise the first draft that fails is only measured.
   // Is called after each run, with the number of runs and the size of the best draft so far.
   std::function<void(int runs, std::size_t steps)> progress = [](int, std::size_t) {};
 };

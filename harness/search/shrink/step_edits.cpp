@@ -148,8 +148,11 @@ StepList in_loop(StepList steps, int turns) {
   if (!has_writes && !any_step(steps, is_function))
     steps.insert(steps.begin(), {"writes", {{"count", 2}}});
   if (turns == 1) return steps;
-  const bool is_healed = steps.back().verb == "heal" && steps.back().fields.empty();
-  if (!is_healed && any_step(steps, is_fault)) steps.push_back({"heal"});
+  const auto heals_all = [](const Step& step) {
+    return step.verb == "heal" && step.fields.empty();
+  };
+  const auto last_heal = std::find_if(steps.rbegin(), steps.rend(), heals_all);
+  if (any_step({last_heal.base(), steps.end()}, is_fault)) steps.push_back({"heal"});
   return {{"repeat", {{"times", turns}}, std::move(steps)}};
 }
 
