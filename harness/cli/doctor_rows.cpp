@@ -26,7 +26,7 @@ void print_rows(const std::string& title, const std::vector<local::Finding>& row
 }
 
 void RowPrinter::print(const local::Finding& row) {
-  constexpr std::size_t kWidth = std::string_view("register read again").size();
+  constexpr std::size_t kWidth = std::string_view("register cas on nothing").size();
   if (title_.empty() || row.name == doctor::kMappingStep) return;
   if (printed_.empty()) fmt::print("\n{}\n", title_);
   print_row(printed_.emplace_back(row), kWidth);

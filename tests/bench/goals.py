@@ -23,7 +23,7 @@ def runs_until_goal(build: Path, way: str, search: int) -> int:
     with tempfile.TemporaryDirectory() as directory:
         command = [str(build / "bin/faultline"), "campaign", "--dir", directory, *OPTIONS.split(),
                    *hints, "--target", str(build / "tests/bench/backlog"),
-                   "--seeds", f"{first}-{first + MOST_RUNS - 1}"]
+                   "--seeds", f"{first}-{first + MOST_RUNS - 1}", "--no-shrink"]
         with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as campaign:
             assert campaign.stdout is not None
             for runs, line in enumerate(campaign.stdout, 1):

@@ -97,7 +97,7 @@ def search(options: argparse.Namespace, release: Release, version: str) -> Progr
             return Progress()
         command = [options.program, "campaign", *test, "--keep-going", "--dir", folder, "--jobs",
                    str(options.jobs), "--seeds", f"{options.seed}-{options.seed + 9999}",
-                   "--cpu", str(options.cpu)]
+                   "--cpu", str(options.cpu), "--no-shrink"]
         with subprocess.Popen(command, stdout=output, stderr=output) as campaign:
             while campaign.poll() is None:
                 progress = read_progress(folder, options.cpu)

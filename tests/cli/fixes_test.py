@@ -93,7 +93,8 @@ class Fixes(Edits):
         self.assertIn("could no longer be played", self.run_program("replay", 2).stdout)
 
     def test_a_search_ends_with_a_short_test_of_its_failure(self):
-        search = "campaign stale.yaml --target store --no-sweep --seeds 1 --jobs 1"
+        self.variables.pop("FAULTLINE_NO_SHRINK", None)
+        search = "campaign stale.yaml --target store --no-sweep --cpu 1h --jobs 1"
         said = self.run_program(f"{search} --dir search --junit search.xml", 1).stdout
         [short] = (self.here / "search/short").glob("*.yaml")
         self.assertLessEqual(self.count_steps(short), 7)

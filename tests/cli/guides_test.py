@@ -37,12 +37,14 @@ COMPLETED = {
 PREPARED_BY = {
     "faultline replay --stop-at 6.2": "faultline test --target mystore --env virtual "
                                       "--nemesis none --rate 2 --time-limit 7",
+    "faultline replay": "faultline test isolated-leader --bug stale-read",
     "faultline explain": "faultline test isolated-leader --bug stale-read",
 }
 # The exit codes of commands whose pages show no verdict.
 OTHER_CODES = {
     "faultline campaign --bug stale-read --seeds 1-100 --keep-going": [1],
     "faultline doctor": [0, 2],  # It is 2 if any included target lacks its programs.
+    "faultline replay": [1],
     "faultline shrink": [1],
 }
 GO_TEST = """package raft

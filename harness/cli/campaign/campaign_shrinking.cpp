@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cstdlib>
 #include <set>
 #include <utility>
 
@@ -11,13 +12,14 @@
 #include "harness/core/tools/interruption.hpp"
 #include "harness/core/tools/own_command.hpp"
 #include "harness/core/tools/utf8.hpp"
+#include "harness/plan/environment_traits.hpp"
 
 namespace faultline::cli {
 namespace {
 
 constexpr Duration kMaxTimeOfKind = 90 * kSecond;
 constexpr Duration kUsefulTime = 30 * kSecond;  // With less, it is better to shrink fewer kinds.
-constexpr Duration kTimeWithoutBudget = 60 * kSecond;
+constexpr Duration kMaxTimeInSimulator = 5 * kSecond;
 
 bool is_stored_failure(const FailureCause& cause) {
   return cause.verdict == Verdict::invalid && !cause.first.kept.empty();
@@ -30,6 +32,10 @@ void shrink_example(const FailureCause& cause, const std::filesystem::path& fold
   if (!recorded.plan.is_in_virtual_time()) return;
   // The run is stored as runs/NAME/TARGET/TIME.
   const std::filesystem::path name = recorded.run.path().parent_path().parent_path().filename();
+  if (!traits_of(recorded.plan.environment).runs_programs) {
+    options.limit = std::min(options.limit, kMaxTimeInSimulator);
+    options.attempts = "4";
+  }
   std::error_code ignored;
   create_directories(folder, ignored);
   options.test = (folder / name).string() + ".yaml";
@@ -44,16 +50,21 @@ CampaignShrinking::CampaignShrinking(const CampaignOptions& options, std::size_t
                                      std::optional<Duration> time, std::optional<Duration> cpu)
     : options_(options), jobs_(jobs), time_(time), cpu_(cpu) {}
 
+bool CampaignShrinking::is_off() const {
+  const char* const variable = std::getenv("FAULTLINE_NO_SHRINK");
+  return options_.no_shrink || (variable != nullptr && *variable != '\0');
+}
+
 Duration CampaignShrinking::time_left(double cpu_seconds) const {
   const Duration spent = (std::chrono::steady_clock::now() - begin_ - installing_).count();
-  if (!time_ && !cpu_) return std::max(kTimeWithoutBudget, spent / 4);
+  if (!time_ && !cpu_) return std::max(kUsefulTime, spent / 4);
   const Duration cpu_left = cpu_.value_or(0) - static_cast<Duration>(cpu_seconds * kSecond);
   return std::min(time_ ? *time_ - spent : kNever,
                   cpu_ ? cpu_left / static_cast<Duration>(jobs_) : kNever);
 }
 
 bool CampaignShrinking::needs_rest(double cpu_seconds, std::size_t kinds) const {
-  if (options_.no_shrink || (!time_ && !cpu_)) return false;
+  if (is_off() || (!time_ && !cpu_)) return false;
   const Duration whole =
       std::min(time_.value_or(kNever), cpu_ ? *cpu_ / static_cast<Duration>(jobs_) : kNever);
   return time_left(cpu_seconds) <=
@@ -70,7 +81,7 @@ void CampaignShrinking::shrink(const CampaignSummary& summary,
   }
   const auto end = std::chrono::steady_clock::now() +
                    std::chrono::nanoseconds(time_left(summary.total.cpu_seconds));
-  for (std::size_t i = 0; i < wanted.size() && !options_.no_shrink && !has_seen_signal(); ++i) {
+  for (std::size_t i = 0; i < wanted.size() && !is_off() && !has_seen_signal(); ++i) {
     const Duration left = (end - std::chrono::steady_clock::now()).count();
     if (left < kSecond) return;
     const Duration share = left / static_cast<Duration>(wanted.size() - i);

@@ -27,6 +27,7 @@ class CampaignShrinking {
   void shrink(const CampaignSummary& summary, const std::filesystem::path& directory) const;
 
  private:
+  bool is_off() const;
   Duration time_left(double cpu_seconds) const;
 
   const CampaignOptions& options_;

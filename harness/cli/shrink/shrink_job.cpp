@@ -126,6 +126,11 @@ class ShrinkJob {
 
     // A read fails its expectation as well if the write before it is left out.
     search.reduces = !is_of_expectation() && (plan().is_in_virtual_time() || are_calls);
+    const FoundFailure seen = failed_.failure.find_in(failed_.report);
+    search.keeps_look = seen && std::ranges::any_of(seen.finding().events, [&](std::size_t event) {
+                          return event < failed_.history.size() &&
+                                 (are_calls || !failed_.history[event].is_nemesis());
+                        });
     search.progress = [&line](int runs, std::size_t steps) {
       line.show([&] {
         return fmt::format("shrinking: {:.0f} s, {}; {}", line.seconds(),

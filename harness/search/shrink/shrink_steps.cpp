@@ -127,7 +127,7 @@ class StepShrinker {
 
   void find_beginning() {
     const auto draft_at = [this](std::size_t i) { return search_.drafts[i]; };
-    const int most = search_.drafts.front().options.is_in_virtual_time() ? kMaxEffort : 2;
+    const int most = search_.drafts.front().options.is_in_virtual_time() ? kMaxEffort / 2 : 2;
     for (; chain_.empty() && effort_ <= most && !trials_.is_stopped(); effort_ *= 2) {
       for (std::size_t next = 0; next < search_.drafts.size();) {
         std::optional<Candidate> found =
@@ -154,6 +154,7 @@ class StepShrinker {
   std::optional<Draft> keeping(const std::function<bool(std::size_t)>& keeps) const {
     const StepList& steps = best().scenario.steps;
     const Draft fewer = best().with_steps(kept_steps(steps, keeps));
+    if (search_.keeps_look && has_look(steps) && !has_look(fewer.scenario.steps)) return {};
     const bool is_fit = best().turns > 0 || is_fair(fewer.scenario.steps, steps);
     return fewer.size() < best().size() && is_fit ? std::optional(fewer) : std::nullopt;
   }
@@ -258,7 +259,7 @@ class StepShrinker {
   DraftTally measure(const Draft& draft, int max_missed = INT_MAX) {
     const bool is_real = !draft.options.is_in_virtual_time();
     const int usual = is_real ? 4 : draft.turns > 1 ? 10 : 12;
-    const int most = is_real ? 6 : traits().runs_programs ? 40 : 200;
+    const int most = is_real ? 6 : draft.turns > 1 ? 20 : traits().runs_programs ? 40 : 200;
     return trials_.measure(draft, most, [=](const DraftTally& tally) {
       return tally.missed <= max_missed && (tally.rate.tried < usual || tally.rate.failed < 4);
     });
@@ -273,8 +274,8 @@ class StepShrinker {
     const int most = std::max(2, kMaxSteps / static_cast<int>(candidate.draft.size() + 2));
     const bool ends_early = stop_reason(candidate.run.history) == kViolation;
     Draft draft = settled(candidate.draft, std::min((ends_early ? 8 : 2) * kTurns, most));
-    DraftTally tally = measure(draft, ends_early ? INT_MAX : 0);
-    if (!ends_early && tally.missed > 0) {
+    DraftTally tally = measure(draft, ends_early ? INT_MAX : 1);
+    if (!ends_early && tally.missed > 1 && candidate.draft.turns > 0) {
       draft.turns = std::min(4 * draft.turns, most);
       if (DraftTally more = measure(draft); more.rate.failed >= tally.rate.failed)
         tally = std::move(more);
@@ -326,7 +327,7 @@ class StepShrinker {
   MeasuredDraft choose() {
     constexpr std::size_t kMaxReadable = 17;
     MeasuredDraft result;
-    for (std::size_t back = 1; back < 2 * chain_.size() && !result.is_reliable(); back *= 2) {
+    for (std::size_t back = 1; back < 3 * chain_.size() && !result.is_reliable(); back *= 3) {
       const Candidate& candidate = chain_[chain_.size() - std::min(back, chain_.size())];
       if (result.tally.rate.failed > 0 &&
           candidate.draft.size() > std::max(kMaxReadable, best().size()))

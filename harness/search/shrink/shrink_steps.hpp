@@ -21,6 +21,9 @@ struct StepSearch {
   std::vector<SameFailure> wanted;               // see DraftTrials
   RunnerOptions runner;                          // Its `end` must be set.
   std::optional<std::uint64_t> start_seed = {};  // the start that the candidates share
+  // Clients have seen the failure. Without a step that looks for it, it would show only in the last
+  // checks of a run, where no loop makes it more likely.
+  bool keeps_look = false;
   bool reduces = true;  // Otherwise the first draft that fails is only measured.
   // Is called after each run, with the number of runs and the size of the best draft so far.
   std::function<void(int runs, std::size_t steps)> progress = [](int, std::size_t) {};

@@ -143,6 +143,11 @@ bool can_loop(const StepList& steps) {
   return !destroys_data(steps) && !any_step(steps, is_unique);
 }
 
+bool has_look(const StepList& steps) {
+  return any_step(steps,
+                  [](const Step& step) { return scenario::is_among(step.verb, "read compare"); });
+}
+
 StepList in_loop(StepList steps, int turns) {
   const bool has_writes = !steps.empty() && is_sure_write(steps.front());
   if (!has_writes && !any_step(steps, is_function))

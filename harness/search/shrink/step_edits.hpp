@@ -32,6 +32,7 @@ bool destroys_data(const StepList& steps);
 // destroys data.
 bool is_fair(const StepList& fewer, const StepList& steps);
 bool can_loop(const StepList& steps);
+bool has_look(const StepList& steps);  // a `read` or a `compare`
 
 // Returns the steps so many times in a loop. Each turn begins with writes, so that a correct system
 // gets a verdict, and ends with all faults healed.

@@ -12,6 +12,7 @@ from __future__ import annotations
 
 import argparse
 import json
+import os
 import shutil
 import subprocess
 import sys
@@ -87,6 +88,7 @@ def measure_target(options: argparse.Namespace, program: str, target: str) -> Co
     costs = measure(program, ["sweep", "--target", target, *chosen,
                               "--shard", f"{one_in - 1}/{one_in}"])
     if options.walks:
+        os.environ["FAULTLINE_NO_SHRINK"] = "1"  # An older program would refuse the flag.
         costs |= measure(program, ["campaign", "--target", target, "--avoid", "none",
                                    "--seeds", f"2-{options.walks + 1}"])
     return costs

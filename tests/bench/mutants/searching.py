@@ -152,7 +152,8 @@ def search(program: Path, target: Path, max_cpu: float) -> Record:
         return time.time() - latest > MAX_RUN_SECONDS
 
     code = execute([program, "campaign", "--target", target, "--env", "virtual", "--cpu",
-                    f"{max_cpu:g}s", "--jobs", "1", "--dir", folder], output, is_stuck)
+                    f"{max_cpu:g}s", "--jobs", "1", "--no-shrink", "--dir", folder], output,
+                   is_stuck)
     outcome = read_outcome(journal, max_cpu)
     if code is None:
         outcome["note"] = f"stopped, since no run ended for {MAX_RUN_SECONDS} s"
