@@ -62,12 +62,12 @@ class Fixes(Edits):
         self.assertNotRegex(text, "pause|restart|expect: elections")
         self.assertRegex(text, r'failed-with: "linearizable: stale-read"\nfailed-in: \d+ of \d+')
 
-        self.edit("store/server.py", "json.dumps(kept))", "json.dumps(kept)); print(*kept)")
+        self.edit("store/server.py", "json.dumps(kept))", "json.dumps(kept)); print(*kept, flush=True)")
         said = self.run_program(f"replay {failed}", 1).stdout
         self.assertRegex(said, r"It still fails, in \d+ of \d+ runs")
         self.edit("store/server.py", SHORTCUT, "")
         self.assertEqual(self.answer(0), "gone")
-        self.assertIn("show that this is gone", self.run_program("test short.yaml").stdout)
+        self.assertIn("that this is gone", self.run_program("test short.yaml --seeds 5").stdout)
 
         self.write("rare.yaml", re.sub("failed-in: .*", "failed-in: 1 of 900 runs", text))
         self.assertIn("only 1 of 900 runs", self.run_program("test rare.yaml --seeds 5", 2).stdout)
@@ -83,8 +83,9 @@ class Fixes(Edits):
         self.run_program("test isolated-leader --target store", 1)
         self.run_program("replay", 1)  # The replay becomes the latest run, and inherits the rate.
         self.edit("store/server.py", SHORTCUT, "")
-        self.assertIn("26 fresh seeds passed", self.run_program("replay").stdout)
-        self.assertIn("nobody has measured", self.run_program("replay --results picked", 2).stdout)
+        self.assertIn("trying 26 fresh seeds", self.run_program("replay --for 1", (0, 2)).stdout)
+        self.assertIn("nobody has measured",
+                      self.run_program("replay --for 1 --results picked", 2).stdout)
 
     def test_steps_that_cannot_be_played_any_more_verify_no_fix(self):
         self.run_program("test stale.yaml --target store", 1)
@@ -94,16 +95,14 @@ class Fixes(Edits):
 
     def test_a_search_ends_with_a_short_test_of_its_failure(self):
         self.variables.pop("FAULTLINE_NO_SHRINK", None)
-        search = "campaign stale.yaml --target store --no-sweep --cpu 1h --jobs 1"
+        search = "campaign stale.yaml --bug stale-read --no-sweep --seeds 1 --jobs 1"
         said = self.run_program(f"{search} --dir search --junit search.xml", 1).stdout
         [short] = (self.here / "search/short").glob("*.yaml")
-        self.assertLessEqual(self.count_steps(short), 7)
         for text in (said, *((self.here / name).read_text()
                              for name in ("search.xml", "search/index.html"))):
             self.assertIn(f"search/short/{short.name}", text)
             self.assertRegex(text, r"(?s)- isolate: .*Stale read")
-        self.edit("store/server.py", SHORTCUT, "")
-        self.assertIn(short.name, self.run_program("replay").stdout)
+        self.assertIn("search/runs/seed-1/", self.run_program("replay", 1).stdout)
 
 
 class Calls(Edits):

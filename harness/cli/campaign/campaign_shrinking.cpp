@@ -57,7 +57,7 @@ bool CampaignShrinking::is_off() const {
 
 Duration CampaignShrinking::time_left(double cpu_seconds) const {
   const Duration spent = (std::chrono::steady_clock::now() - begin_ - installing_).count();
-  if (!time_ && !cpu_) return std::max(kUsefulTime, spent / 4);
+  if (!time_ && !cpu_) return std::max(2 * kUsefulTime, spent / 4);
   const Duration cpu_left = cpu_.value_or(0) - static_cast<Duration>(cpu_seconds * kSecond);
   return std::min(time_ ? *time_ - spent : kNever,
                   cpu_ ? cpu_left / static_cast<Duration>(jobs_) : kNever);

@@ -309,7 +309,7 @@ std::vector<std::vector<scenario::Step>> retellings_of(const TestPlan& plan,
                                                        const History& history) {
   using scenario::Step;
   using scenario::step_with;
-  if (std::ranges::count(history, kHoldThread, &Op::f) > 0) return {};
+  if (std::ranges::any_of(history, [](const Op& op) { return is_about_holds(op.f); })) return {};
   std::vector<Step> quiet = scenario::Reteller(plan, false).retell(history);
   if (quiet.back().verb != "read") quiet.push_back(step_with("read", "all"));
   // Without load, nodes may never get to a point.

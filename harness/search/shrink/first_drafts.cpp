@@ -9,7 +9,7 @@
 #include "harness/api/compare/quiet.hpp"
 #include "harness/core/errors.hpp"
 #include "harness/core/faults/fault_periods.hpp"
-#include "harness/plan/environment_traits.hpp"
+#include "harness/core/tested_command.hpp"
 #include "harness/plan/options.hpp"
 #include "harness/planning/scenario_plans.hpp"
 #include "harness/recordings/scenario_file.hpp"
@@ -107,7 +107,7 @@ class DraftList {
     for (const StepList& steps : retellings_of(plan_, history)) {
       const bool has_load = steps.front().verb == "load";
       Fields kept = options_of_system();
-      if (has_load) kept.insert({"--rate", "--values", "--switches"});
+      if (has_load) kept.insert({"--rate", "--values"});
       if (!needs_load) add_forms({.steps = steps}, kept);
       if (needs_load && has_load) add_loops({.steps = steps}, kept);
     }
@@ -191,8 +191,6 @@ std::vector<Draft> drafts_of_run(const FailedRun& run) {
     }
     own.steps = without_expectations(own.steps);
   }
-  const bool has_calls = std::ranges::count(own.steps, "call", &scenario::Step::verb) > 0;
-  if (has_calls) drafts.add_as_it_is(own, options_of_scenario());
   if (tests_api(plan)) drafts.add_calls(run.history, run.failure.name.check == kTwinOccasion);
   if (!plan.is_in_virtual_time()) return std::move(drafts).take();
   if (!own.steps.empty()) {
@@ -200,8 +198,8 @@ std::vector<Draft> drafts_of_run(const FailedRun& run) {
     if (without_loop(own).steps.size() != own.steps.size())
       drafts.add_as_it_is(own, options_of_scenario());
   }
-  const bool is_timed = !run.recorded.schedule && own.steps.empty();
-  if ((is_timed && traits_of(plan.environment).emulates_kernel) || !can_loop(own.steps)) {
+  // A trap cannot be in a loop, but a strike at the same point can.
+  if (std::ranges::count(own.steps, "trap", &scenario::Step::verb) > 0) {
     History history = run.history;
     std::erase_if(history, [end = time_of_failure(run)](const Op& op) { return op.time > end; });
     drafts.add_retellings(history, true);
@@ -212,6 +210,7 @@ std::vector<Draft> drafts_of_run(const FailedRun& run) {
 std::vector<Draft> drafts_of_schedule(const FailedRun& run, int nodes, const History& history) {
   TestPlan plan = run.recorded.plan;
   plan.nodes = nodes;
+  if (plan.target == kCommandTarget) return {};
   DraftList drafts(plan);
   if (tests_api(plan)) {
     drafts.add_calls(history, run.failure.name.check == kTwinOccasion);

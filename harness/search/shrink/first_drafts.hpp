@@ -9,8 +9,8 @@
 
 namespace faultline {
 
-// Returns the steps that the run has played, or those that retell its history. It returns none for
-// a timed run in the simulator or in real time, whose schedule is cheaper to shrink first.
+// Returns the steps that the run has played, and its calls of an API. It returns none for another
+// timed run, whose schedule is cheaper to shrink first.
 std::vector<Draft> drafts_of_run(const FailedRun& run);
 
 // Returns the retellings of a shrunk schedule, and the scenarios of the catalogue that have the
