@@ -296,7 +296,7 @@ std::string first_difference_of_files(const std::vector<std::filesystem::path>& 
 
 // An installation may put each build into a folder of its own, and leave the old one as it was.
 std::string changed_files(const RunDirectory& recorded, const RunDirectory& replayed) {
-  const std::string files = changed_machine_files(recorded, replayed);
+  std::string files = changed_machine_files(recorded, replayed);
   if (!files.empty()) return files;
   const std::map<std::string, std::string> now = files_by_name(replayed.path());
   for (const auto& [name, state] : files_by_name(recorded.path())) {

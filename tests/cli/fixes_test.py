@@ -62,7 +62,7 @@ class Fixes(Edits):
         self.assertNotRegex(text, "pause|restart|expect: elections")
         self.assertRegex(text, r'failed-with: "linearizable: stale-read"\nfailed-in: \d+ of \d+')
 
-        self.edit("store/server.py", "json.dumps(kept))", "json.dumps(kept)); print(*kept, flush=True)")
+        self.edit("store/server.py", "dumps(kept))", "dumps(kept)); print(*kept, flush=True)")
         said = self.run_program(f"replay {failed}", 1).stdout
         self.assertRegex(said, r"It still fails, in \d+ of \d+ runs")
         self.edit("store/server.py", SHORTCUT, "")

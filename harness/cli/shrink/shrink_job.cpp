@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <chrono>
 #include <memory>
-#include <ranges>
 #include <utility>
 
 #include "harness/cli/shrink/shrink_files.hpp"
@@ -63,9 +62,10 @@ FailedRun open_failed(RecordedRun recorded, const std::string& finding, const Sh
                     recorded.run.path().string(), to_string(report.verdict)));
   }
   SameFailure failure = SameFailure::of(report);
-  for (const FailureName& name : failure.known | std::views::reverse) {
-    if (finding_name(name.check, name.kind, name.identity) == finding) failure.name = name;
-  }
+  const auto wanted = std::ranges::find_if(failure.known, [&finding](const FailureName& name) {
+    return finding_name(name.check, name.kind, name.identity) == finding;
+  });
+  if (wanted != failure.known.end()) failure.name = *wanted;
   return failed_run(std::move(recorded), std::move(history), std::move(report), std::move(failure));
 }
 

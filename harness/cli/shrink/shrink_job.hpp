@@ -7,6 +7,7 @@
 #include <string>
 
 #include "harness/cli/checkpoint_options.hpp"
+#include "harness/core/verdict.hpp"
 #include "harness/recordings/recorded_run.hpp"
 
 namespace faultline::cli {

@@ -132,6 +132,9 @@ bool destroys_data(const StepList& steps) {
 
 bool is_fair(const StepList& fewer, const StepList& steps) {
   if (destroys_data(fewer) && count_safeguards(fewer) < count_safeguards(steps)) return false;
+  // Only the first writes are sure to meet a healthy cluster, so the verdict may rest on them.
+  if (is_sure_write(steps.front()))
+    return !fewer.empty() && to_string(fewer.front()) == to_string(steps.front());
   return any_step(fewer, is_write) || !any_step(steps, is_write);
 }
 
