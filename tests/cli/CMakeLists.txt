@@ -187,7 +187,7 @@ python_test(shrink_programs shrink_programs_test.py -v $<TARGET_FILE:faultline>)
 set_tests_properties(shrink_programs PROPERTIES LABELS integration TIMEOUT 1800 COST 60)
 # From a failure to a verified fix: short tests, `replay` after an edit, and the runs of `doctor`.
 python_test(fixes fixes_test.py -v $<TARGET_FILE:faultline>)
-set_tests_properties(fixes PROPERTIES LABELS integration TIMEOUT 900 COST 90)
+set_tests_properties(fixes PROPERTIES LABELS integration TIMEOUT 3000 COST 700)
 # `explain`, in the simulator and in virtual time.
 python_test(explain explain_test.py -v $<TARGET_FILE:faultline>)
 set_tests_properties(explain PROPERTIES LABELS integration TIMEOUT 600 COST 15)

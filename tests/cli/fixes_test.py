@@ -39,8 +39,8 @@ class Edits(ScratchTarget):
         self.assertIn(old, text)
         self.write(name, text.replace(old, new))
 
-    def answer(self, code):
-        lines = self.run_program("replay --json", code).stdout.splitlines()
+    def answer(self, code, run=""):
+        lines = self.run_program(f"replay {run} --json", code).stdout.splitlines()
         return json.loads(lines[-1])["summary"]["answer"]
 
     def count_steps(self, name):
@@ -75,7 +75,7 @@ class Fixes(Edits):
         self.assertIn("did not happen", self.run_program("test idle.yaml --seeds 5", 2).stdout)
 
         self.edit("store/server.py", CRASH, 'if f == "read" and (__import__("os").abort() or ')
-        self.assertEqual(self.answer(1), "fails-otherwise")
+        self.assertEqual(self.answer(1, failed), "fails-otherwise")
         self.assertIn("fails in another way", self.run_program("test short.yaml", 1).stdout)
 
     def test_a_seed_that_the_user_has_picked_gives_no_rate(self):
