@@ -48,7 +48,7 @@ AREAS = {
     "ssh": Area(["harness/environments/ssh/*.cpp"],
                 ["ssh_environment_test (Login|NodeScript|OwnProgram|RemoteWords)",
                  "ssh_environment_test ", "clusters_test SshTest", ".* failing_calls_ssh"]),
-    "shrink": Area(["harness/search/shrink/*.cpp", "harness/cli/shrink*.cpp",
+    "shrink": Area(["harness/search/shrink/*.cpp", "harness/cli/shrink/*.cpp",
                     "harness/cli/commands/shrink_command.cpp"],
                    ["search_test .*(Shrink|Ddmin)", "commands_test ShrinkReport",
                     "commands_test .*Shrink",

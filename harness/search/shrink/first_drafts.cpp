@@ -9,6 +9,7 @@
 #include "harness/api/compare/quiet.hpp"
 #include "harness/core/errors.hpp"
 #include "harness/core/faults/fault_periods.hpp"
+#include "harness/core/point.hpp"
 #include "harness/core/tested_command.hpp"
 #include "harness/plan/options.hpp"
 #include "harness/planning/scenario_plans.hpp"
@@ -165,6 +166,19 @@ class DraftList {
   std::vector<Draft> all_;
 };
 
+// A harmless edit changes the context of a call on a file, such as "after sync".
+Scenario with_lasting_points(Scenario scenario) {
+  for (scenario::Step& step : scenario.steps) {
+    for (scenario::Field& field : step.fields) {
+      if (step.verb != "strike" || field.name != "at" || !field.value.is_text()) continue;
+      const std::string point = field.value.text();
+      if (is_on_file(call_of(point).value_or(PointCall::send)))
+        field.value = call_and_subject(point);
+    }
+  }
+  return scenario;
+}
+
 // The steps of a test that `shrink` has written are in a loop already.
 Scenario without_loop(Scenario scenario) {
   if (scenario.steps.size() == 1 && scenario.steps.front().verb == "repeat")
@@ -194,6 +208,9 @@ std::vector<Draft> drafts_of_run(const FailedRun& run) {
   if (tests_api(plan)) drafts.add_calls(run.history, run.failure.name.check == kTwinOccasion);
   if (!plan.is_in_virtual_time()) return std::move(drafts).take();
   if (!own.steps.empty()) {
+    const Scenario lasting = with_lasting_points(without_loop(own));
+    if (to_yaml(lasting) != to_yaml(without_loop(own)))
+      drafts.add_forms(lasting, options_of_scenario());
     drafts.add_forms(without_loop(own), options_of_scenario());
     if (without_loop(own).steps.size() != own.steps.size())
       drafts.add_as_it_is(own, options_of_scenario());
