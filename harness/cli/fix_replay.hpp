@@ -1,5 +1,5 @@
-// What `faultline replay` does with a failed run after its program has changed: it tries fresh
-// seeds, and says whether the bug is gone. For the main thread.
+// Checks a fix for `faultline replay`: tries fresh seeds after the program of a failed run has
+// changed, and says whether the bug is gone. For the main thread.
 #pragma once
 
 #include <cstddef>

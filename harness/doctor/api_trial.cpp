@@ -354,7 +354,7 @@ class ApiTrial {
   std::set<std::string> succeeded_;
   std::map<std::string, int> timeouts_;
   const std::unique_ptr<ReadinessPower> readiness_ = target_->readiness(environment_);
-  std::vector<scenario::Step> steps_;  // what the trial has done, for a run that can be stored
+  std::vector<scenario::Step> steps_;  // the trial so far, as a scenario
   std::string last_call_;              // " after the call trim", if that may have harmed a node
   std::string stopped_;                // how a node has stopped being ready
   bool is_paused_ = false;

@@ -73,7 +73,7 @@ std::string extent_text(const Extent& extent) {
 
 void print_schedule(const ShrinkEnd& end, const Shrunk& shrunk, const StoredRun& last) {
   TestPlan plan = shrunk.test.plan;
-  plan.failed_with = end.failure.name.kind;  // Then nobody is told to shrink this run.
+  plan.failed_with = end.failure.name.kind;  // This hides the advice to shrink the run.
   print_judgement(last.judgement, plan, last.run);
   fmt::print("\n");
   if (shrunk.test.random) {

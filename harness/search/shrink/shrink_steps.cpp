@@ -22,7 +22,7 @@ constexpr int kMaxEffort = 8;          // the largest factor for both, if nothin
 constexpr std::size_t kShort = 6;      // the size up to which a draft gets no extra effort
 constexpr std::size_t kMaxParts = 16;  // see drop_parts()
 
-// What speaks against a candidate having failed by mere luck. The next one must be as good.
+// The evidence that a candidate fails reliably. A shorter candidate needs at least as much.
 enum class Trust : std::uint8_t {
   none,
   likely,  // It has failed early in its loop, or once more with another seed.
