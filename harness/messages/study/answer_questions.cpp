@@ -135,8 +135,9 @@ class AnswerQuestion {
 AnswerQuestion::AnswerQuestion(Study& study, MessageKind kind, const Expectations& expectations)
     : study_(study), kind_(kind) {
   std::map<Expectation, std::vector<Answer>> sorted;
-  // The heartbeats of an idle leader count once, or else its last index would pass for a flag.
-  std::set<std::tuple<NodeId, std::int64_t, std::int64_t>> idle;
+  // A request that is repeated counts once. Otherwise the last index of an idle leader would pass
+  // for a flag, and so would the hint of a follower that keeps refusing.
+  std::set<std::tuple<NodeId, std::int64_t, std::int64_t, bool>> asked;
   for (const Seen* const reply : study.sent(kind)) {
     const auto known = expectations.find(reply->cause);
     Expectation expected = known == expectations.end() ? Expectation::unclear : known->second;
@@ -144,8 +145,9 @@ AnswerQuestion::AnswerQuestion(Study& study, MessageKind kind, const Expectation
     const ReadMessage* const request =
         reply->cause == nullptr ? nullptr : reply->cause->message.get();
     if (expected == Expectation::yes && request->kind == MessageKind::append &&
-        request->entries.empty() &&
-        !idle.insert({request->to, request->term, request->index}).second)
+        (request->entries.empty() || request->index != ProtocolMessage::kUnknown) &&
+        !asked.insert({request->to, request->term, request->index, request->entries.empty()})
+             .second)
       expected = Expectation::unclear;
     sorted[expected].push_back({reply, expected});
   }

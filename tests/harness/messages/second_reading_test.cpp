@@ -80,6 +80,17 @@ std::string acked(int index) {
   return fmt::format(R"("success": true, "match_index": {})", index);
 }
 
+TEST(SecondReading, AFollowerThatKeepsRefusingDoesNotTurnItsHintIntoTheFlag) {
+  Dialect dialect;
+  dialect.elect(1, 1);
+  for (int previous = 0; previous < 3; ++previous)
+    dialect.append(2, previous, false, previous, R"("success": true, "conflict_index": 0)");
+  for (int i = 0; i < 40; ++i)
+    dialect.append(3, 0, false, 3, R"("success": false, "conflict_index": 7)");
+  EXPECT_EQ(dialect.verdict(), "valid");
+  EXPECT_THAT(dialect.report().tally.learnt, IsEmpty());
+}
+
 // The leader idles, sends an entry, and idles again.
 void commit_one(Dialect& dialect, int before, int with_entry, int after) {
   dialect.elect(1, 1);
