@@ -8,6 +8,7 @@
 #include "harness/core/errors.hpp"
 #include "harness/core/tools/utf8.hpp"
 #include "harness/import/judgement/model_choice.hpp"
+#include "harness/json/long_numbers.hpp"
 #include "harness/plan/flag_values.hpp"
 
 namespace faultline::cli {
@@ -39,7 +40,7 @@ WorkloadChecker checker_of_program(const std::string& typed,
   const std::shared_ptr<OwnModel> model = model_of_program(typed);
   if (initial) {
     const Json json = Json::parse(*initial == "nil" ? "null" : *initial, nullptr, false);
-    how.initial = json.is_discarded() ? std::nullopt : any_value(json);
+    how.initial = json.is_discarded() ? std::nullopt : any_value(json, *initial);
     if (!how.initial) refuse("--initial", *initial, "a state of your model, as JSON");
   }
   return {.name = model->name(),

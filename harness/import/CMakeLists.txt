@@ -14,6 +14,7 @@ faultline_library(faultline_import LIGHT SOURCES
   formats/etcd_calls.cpp
   formats/etcd_json.cpp
   formats/list_texts.cpp
+  formats/literal_value.cpp
   formats/log_line.cpp
   formats/operations_json.cpp
   formats/transaction_reader.cpp
@@ -61,6 +62,7 @@ faultline_library(faultline_import LIGHT SOURCES
   schema/event_words.cpp
   schema/guessed_schema.cpp
   schema/missing_members.cpp
+  schema/model_fields.cpp
   schema/other_names.cpp
   schema/time_names.cpp
   schema/two_clocks.cpp

@@ -14,10 +14,12 @@
 #include "harness/import/input/only_client.hpp"
 #include "harness/import/input/unknown_format.hpp"
 #include "harness/import/operations/record_history.hpp"
+#include "harness/import/operations/requests.hpp"
 #include "harness/import/operations/versioned_puts.hpp"
 #include "harness/import/records/headless_table.hpp"
 #include "harness/import/records/log_payload.hpp"
 #include "harness/import/records/records.hpp"
+#include "harness/import/schema/model_fields.hpp"
 #include "harness/import/schema/other_names.hpp"
 #include "harness/store/jsonl/jsonl.hpp"
 #include "harness/store/order/event_order.hpp"
@@ -31,7 +33,7 @@ using formats::RecordsAre;
 // A format that has a reader of its own.
 struct FixedFormat {
   bool (*looks_like)(std::string_view text);
-  Result<RecordedHistory> (*read)(const Source& source);
+  Result<RecordedHistory> (*read)(const Source& source, bool is_literal);
   Dialect dialect;
 };
 
@@ -41,9 +43,13 @@ bool looks_like_ours(std::string_view text) {
          formats::looks_like_jsonl(text);
 }
 
-constexpr FixedFormat kOurs{looks_like_ours, formats::read_jsonl, Dialect::faultline};
-constexpr FixedFormat kEtcds{formats::looks_like_operations_json, formats::read_operations_json,
-                             Dialect::others};
+constexpr FixedFormat kOurs{looks_like_ours,
+                            [](const Source& source, bool) { return formats::read_jsonl(source); },
+                            Dialect::faultline};
+constexpr FixedFormat kEtcds{
+    formats::looks_like_operations_json,
+    [](const Source& source, bool) { return formats::read_operations_json(source); },
+    Dialect::others};
 constexpr FixedFormat kJepsensLogs[] = {
     {formats::looks_like_console_log, formats::read_console_log, Dialect::jepsen},
     {formats::looks_like_history_txt, formats::read_history_txt, Dialect::jepsen}};
@@ -65,7 +71,9 @@ Reading reading_of(const Source& source, const Schema& given) {
   const std::string_view text = source.text();
   std::optional<Records> json = formats::json_records(source, given);
   const RecordsAre kind = json ? formats::what_they_are(*json, given) : RecordsAre::others;
-  if (kind != RecordsAre::operations && kEtcds.looks_like(text)) return {&kEtcds};
+  const bool are_named_events = kind == RecordsAre::events && given.has(Role::type);
+  if (kind != RecordsAre::operations && !are_named_events && kEtcds.looks_like(text))
+    return {&kEtcds};
   if (kind != RecordsAre::others) return {.records = std::move(json)};
   if (kOurs.looks_like(text)) return {&kOurs};
   if (auto table = formats::table_records(source, given)) return {.records = std::move(table)};
@@ -79,7 +87,8 @@ Reading reading_of(const Source& source, const Schema& given) {
 Result<RecordedHistory> read_as(const Reading& reading, const Source& source,
                                 const ReadOptions& options, const LogPayload* log) {
   if (reading.records) return formats::history_of(*reading.records, options, log);
-  Result<RecordedHistory> history = reading.format->read(source);
+  Result<RecordedHistory> history =
+      reading.format->read(source, options.given.operations == Operations::literal);
   if (!history) return history;
   const auto applied = apply_conventions(source, reading.format->dialect, options, log, *history);
   if (!applied) return applied.error();
@@ -251,7 +260,15 @@ Result<RecordedHistory> read_history(const Source& source, const ReadOptions& op
     if (formats::has_versioned_puts(source, options.given))
       settled.given.operations = Operations::versioned;
   }
+  const bool is_literal = settled.given.operations == Operations::literal;
+  if (is_literal) settled.given = with_porcupines_events(source.text(), settled.given);
   Result<RecordedHistory> history = read_file(source, settled);
+  const Schema with_copies = with_shared_fields(settled.given);
+  if (is_literal && with_copies != settled.given &&
+      !(history && formats::are_events_paired(history->ops))) {
+    settled.given = with_copies;
+    if (Result<RecordedHistory> other = read_file(source, settled)) history = std::move(other);
+  }
   if (!history) return history;
   if (const std::string misfit = misfit_of(options.given, history->schema);
       !misfit.empty() && !options.is_part) {

@@ -1,5 +1,6 @@
 # Reports need the answers that some evidence has kept, and never a program.
 faultline_library(faultline_models COLD SOURCES
+  accepted_steps.cpp
   bound_model.cpp
   own_checker.cpp
   own_model.cpp

@@ -9,6 +9,8 @@
 #include "checkers/linearizability/call_reader.hpp"
 #include "checkers/models/nondeterministic.hpp"
 #include "harness/core/tools/utf8.hpp"
+#include "harness/json/long_numbers.hpp"
+#include "harness/models/accepted_steps.hpp"
 #include "harness/models/small_machine.hpp"
 
 namespace faultline {
@@ -36,7 +38,7 @@ Value key_in(const Op& op, const Json& pointers) {
     Json json{{"value", to_json(op.value)}};
     if (!op.key.is_nothing()) json["key"] = to_json(op.key);
     const Json::json_pointer place(pointer.get<std::string>());
-    if (json.contains(place)) return any_value(json.at(place)).value();
+    if (json.contains(place)) return any_value(json.at(place), "").value();
   }
   throw ModelError(fmt::format("splits a history by {}, but this operation has no such key: {}",
                                printable(line_for_model(pointers)), to_string(op)));
@@ -150,7 +152,9 @@ class BoundModel::Data final : public ModelData {
   std::optional<SmallMachine> machine;
   bool keeps_answers = false;
   mutable std::atomic<bool> has_narrowing_read = false;
+  mutable std::atomic<bool> has_refused = false;
   mutable std::mutex mutex;  // of what follows
+  mutable AcceptedSteps accepted;
   mutable std::string failure;
   mutable std::map<std::string, std::string> answers;
 
@@ -163,8 +167,11 @@ class BoundModel::Data final : public ModelData {
             fmt::format("lists {} as a read, but changed the state when it was asked {}",
                         printable(call.f.name()), printable(OwnModel::question(state, call))));
       }
-      if (!keeps_answers) return next;
+      if (next.empty()) has_refused = true;
+      if (has_refused && !keeps_answers) return next;
       const std::lock_guard lock(mutex);
+      if (!has_refused) accepted.add(state, call);
+      if (!keeps_answers) return next;
       answers[OwnModel::question(state, call)] = line_for_model(to_json(next));
       return next;
     } catch (const ModelError& error) {
@@ -207,6 +214,11 @@ BoundModel::BoundModel(std::shared_ptr<OwnModel> own, const Introduction& said,
 
 bool BoundModel::has_narrowing_read() const {
   return data_->has_narrowing_read && !data_->machine;
+}
+
+bool BoundModel::accepts_anything() const {
+  const std::lock_guard lock(data_->mutex);
+  return !data_->has_refused && data_->accepted.are_accepted_even_if_wrong(*data_->own);
 }
 
 std::string BoundModel::failure() const {

@@ -24,6 +24,8 @@ class BoundModel {
   // Returns whether a read has ruled out some of several possible states. Such a read is not pure,
   // so a search that took it to be must be repeated without the model's list of reads.
   bool has_narrowing_read() const;
+  // Returns whether the model has refused no step so far, and refuses no wrong one either.
+  bool accepts_anything() const;
   // Returns the first error of a step, also if its caller has caught it.
   std::string failure() const;
   std::map<std::string, std::string> answers() const;

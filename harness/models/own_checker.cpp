@@ -67,7 +67,15 @@ class OwnChecker final : public Checker {
     Report report = make_linearizable(bound.model(), said.initial, {}, how_.limits)
                         ->check(bound.history(), watch);
     throw_failure_of(bound);
-    return bound.has_narrowing_read() ? std::nullopt : std::optional(std::move(report));
+    if (bound.has_narrowing_read()) return std::nullopt;
+    if (report.verdict == Verdict::valid)
+      model_->introduce();  // A stray line is the better reason.
+    if (report.verdict == Verdict::valid && bound.accepts_anything()) {
+      throw ModelError(
+          "has refused no step, not even with a wrong result, so nothing was checked; it must "
+          "answer [] if an operation cannot have its result");
+    }
+    return report;
   }
 
   // Does what the verifier and the report will do, and notes what they ask.

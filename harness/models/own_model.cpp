@@ -6,6 +6,7 @@
 #include <map>
 
 #include "harness/core/tools/utf8.hpp"
+#include "harness/json/long_numbers.hpp"
 
 namespace faultline {
 namespace {
@@ -45,9 +46,10 @@ bool is_pointer(const Json& json) {
 }
 
 // Returns what the field must be if its value does not fit, and otherwise null.
-const char* take_field(const std::string& name, const Json& value, Introduction& said) {
+const char* take_field(const std::string& name, const Json& value, std::string_view line,
+                       Introduction& said) {
   if (name == "initial") {
-    const std::optional<Value> initial = any_value(value);
+    const std::optional<Value> initial = any_value(value, line);
     said.initial = initial.value_or(Value());
     return initial ? nullptr : "a state whose numbers fit 64 bits";
   }
@@ -112,7 +114,7 @@ Introduction OwnModel::introduce() {
   }
   Introduction said;
   for (const auto& field : json.items()) {
-    if (const char* const expected = take_field(field.key(), field.value(), said)) {
+    if (const char* const expected = take_field(field.key(), field.value(), line, said)) {
       throw ModelError(fmt::format("began with a line in which {} must be {}",
                                    quoted_line(field.key()), expected));
     }
@@ -139,8 +141,9 @@ Value::List OwnModel::after(const Value& state, const Call& call) {
   const std::string asked = question(state, call);
   try {
     const std::string line = lines_->answer(asked);
-    const Json json = Json::parse(line, nullptr, false);
-    const std::optional<Value> answer = json.is_array() ? any_value(json) : std::nullopt;
+    Json json = Json::parse(line, nullptr, false);
+    if (json.is_null()) json = Json::array();  // Go writes an empty slice like that.
+    const std::optional<Value> answer = json.is_array() ? any_value(json, line) : std::nullopt;
     if (!answer) {
       throw ModelError(fmt::format("answered {}, and not a list of states{}", quoted_line(line),
                                    json.is_array() ? " whose numbers fit 64 bits" : ""));

@@ -10,6 +10,7 @@
 #include <algorithm>
 #include <array>
 #include <csignal>
+#include <cstdio>
 #include <cstdlib>
 #include <filesystem>
 #include <thread>
@@ -37,11 +38,15 @@ class ProgramLines final : public ModelLines {
       : command_(std::move(command)), patience_(patience) {}
   ProgramLines(const ProgramLines&) = delete;
   ProgramLines& operator=(const ProgramLines&) = delete;
-  ~ProgramLines() override { end(); }
+  ~ProgramLines() override {
+    pass_on_errors();
+    end();
+  }
 
   std::string first_line() override {
     constexpr int kMillisecondsForLateLine = 2;
     if (pid_ != 0 && std::exchange(was_asked_, false)) refuse_stray_line(kMillisecondsForLateLine);
+    pass_on_errors();
     if (pid_ != 0 && has_ended()) end();
     if (pid_ == 0) {
       if (first_line_.empty() && !failure_.empty()) throw ModelError(failure_);
@@ -67,6 +72,7 @@ class ProgramLines final : public ModelLines {
     input_ = require(local::open_pipe());
     local::Pipe output = require(local::open_pipe());
     errors_ = local::FileDescriptor(::memfd_create("errors", MFD_CLOEXEC));
+    errors_passed_ = 0;
     const auto prepare = [&](auto&) {
       ::prctl(PR_SET_PDEATHSIG, SIGKILL);
       ::setpgid(0, 0);
@@ -105,6 +111,14 @@ class ProgramLines final : public ModelLines {
     end();
     failure_ = std::move(what);
     throw ModelError(failure_);
+  }
+
+  // The errors of a program that has failed are quoted in the verdict instead.
+  void pass_on_errors() {
+    for (ssize_t size = 1; pid_ != 0 && size > 0; errors_passed_ += std::max<ssize_t>(size, 0)) {
+      size = ::pread(errors_.get(), buffer_.data(), buffer_.size(), errors_passed_);
+      if (size > 0) (void)std::fwrite(buffer_.data(), 1, static_cast<std::size_t>(size), stderr);
+    }
   }
 
   // A trace of Python ends with the error, and one of Go or Node.js begins with it.
@@ -180,6 +194,7 @@ class ProgramLines final : public ModelLines {
   local::Pipe input_;
   local::FileDescriptor output_;
   local::FileDescriptor errors_;
+  off_t errors_passed_ = 0;
   std::array<char, 1 << 16> buffer_{};
   std::string received_;
   std::string first_line_;

@@ -6,6 +6,7 @@
 #include <optional>
 #include <utility>
 
+#include "harness/json/long_numbers.hpp"
 #include "harness/store/atomic_file.hpp"
 #include "harness/store/json_value.hpp"
 
@@ -82,7 +83,7 @@ Json line_of(const Evidence::Part& part) {
 
 // The states and keys of a program's model may be any JSON.
 Value value_of(const Json& json, bool is_of_program = false) {
-  std::optional<Value> value = is_of_program ? any_value(json) : to_value(json);
+  std::optional<Value> value = is_of_program ? any_value(json, "") : to_value(json);
   if (!value) expected("a value", json);
   return std::move(*value);
 }

@@ -5,6 +5,7 @@ usage: own_models_test.py [TEST] PROGRAM
 import collections
 import json
 import os
+import random
 import subprocess
 import time
 from pathlib import Path
@@ -27,6 +28,15 @@ for line in sys.stdin:
         total = len(file.read()) + value.get("amount", 0)
         file.write("x" * value.get("amount", 0) * (value.get("amount") != int(sys.argv[2])))
     print(json.dumps({"type": "ok", "value": {"odd": total % 2 == 1, "total": total}}), flush=True)
+"""
+# It refuses every step in a second state, since a model must be able to refuse.
+LOGGER = """#!/usr/bin/python3
+import sys
+print('{"initial": 0}', flush=True)
+with open("asked", "w", buffering=1) as asked:
+    for line in sys.stdin:
+        asked.write(line)
+        print([0, 1] if line.startswith('{"state":0') else [], flush=True)
 """
 
 
@@ -65,7 +75,12 @@ class Verdicts(Models):
                 self.model(source)
                 files = self.histories(name, count, ops=10)
                 expected = self.verdicts(name, files)
-                self.assertEqual(self.verdicts("model.py", files), expected)
+                verdicts = self.verdicts("model.py", files)
+                for file, own, built_in in zip(files, verdicts, expected, strict=True):
+                    if own != built_in:
+                        self.assertEqual(built_in, "valid")
+                        self.assertIn("refused no step", self.check(2, f"--model model.py {file}"))
+                self.assertLess(verdicts.count("unknown") - expected.count("unknown"), count // 20)
                 counts = collections.Counter(expected)
                 self.assertGreater(min(counts["valid"], counts["invalid"]), count // 20)
 
@@ -102,12 +117,10 @@ class Verdicts(Models):
 
 class Operations(Models):
     def asked(self, options=""):
-        self.write("model.py", """#!/bin/sh
-            echo '{"initial": 0}'
-            while read -r line; do printf '%s\\n' "$line" >>asked; echo '[0]'; done""")
+        self.write("model.py", LOGGER)
         self.check(0, f"--model model.py ops.jsonl {options}")
-        lines = (self.here / "asked").read_text().splitlines()
-        return [{k: v for k, v in json.loads(line).items() if k != "state"} for line in lines]
+        lines = [json.loads(line) for line in (self.here / "asked").read_text().splitlines()]
+        return [line for line in lines if line.pop("state") == 0]
 
     def test_may_be_any_json(self):
         value = {"a": [True, 1.5, None, {"op": "put"}], "key": "é\n", "n": "3"}
@@ -138,6 +151,53 @@ class Operations(Models):
         self.assertEqual(self.asked(), [
             {"f": "find", "value": {"tags": ["a", "b"]}, "type": "ok", "result": [True, None]}])
 
+    def test_are_the_same_in_every_layout_and_at_every_size(self):
+        def nested(depth):
+            kind = dice.choice("lm" if depth == 3 else "lmv" if depth else "v")
+            if kind == "v":
+                return dice.choice([None, False, 0, "},{", "]", 2.5, 6.02e23])
+            parts = [nested(depth - 1) for _ in range(dice.randrange(3))]
+            names = dice.sample(["exists", "value", "f", "time", "Key"], len(parts))
+            return [{"n": 1}, {"n": 2}, *parts] if kind == "l" else dict(zip(names, parts))
+
+        dice = random.Random(1)
+        kinds = [{"Input": nested(3), "Output": nested(3)} for _ in range(9)]
+        expected = [{"f": "apply", "value": one["Input"], "type": "ok", "result": one["Output"]}
+                    for one in kinds]
+        expected = [one for i, one in enumerate(expected) if one not in expected[:i]]
+        for size in (499, 500, 501, 1500):
+            records = [{"ClientId": 0, "Call": 2 * i + 1, "Return": 2 * i + 2} | kinds[i % 9]
+                       for i in range(size)]
+            for text in (json.dumps(records, separators=(",", ":")), json.dumps(records),
+                         json.dumps(records, indent=0), json.dumps(records, indent=2),
+                         "".join(map(json.dumps, records)), "\n".join(map(json.dumps, records))):
+                self.write("ops.jsonl", text + "\n")
+                self.assertEqual(self.asked(), expected, f"{size}: {text[:80]}")
+
+    def test_of_jepsens_logs_become_json_too(self):
+        ops = ["0\t:invoke\t:find\t{:tag :a}\n", "0\t:ok\t:find\tfalse\n"]
+        for prefix in ("", "INFO  jepsen.util - "):
+            self.write("ops.jsonl", "".join(prefix + op for op in ops))
+            self.assertEqual(self.asked(), [
+                {"f": "find", "value": {"tag": "a"}, "type": "ok", "result": False}])
+
+    def test_may_be_events_of_porcupine_or_variants_of_an_enum(self):
+        for events in (
+                [{"ClientId": 0, "Kind": kind, "Value": value, "Id": 7}
+                 for kind, value in ((False, {"Op": 1}), (True, 4))],
+                [{"event": event, "client_id": 0}
+                 for event in ({"Start": {"Op": 1}}, {"Finish": 4})]):
+            self.write("ops.jsonl", json.dumps(events))
+            self.assertEqual(self.asked(), [
+                {"f": "apply", "value": {"Op": 1}, "type": "ok", "result": 4}])
+
+    def test_bring_the_fields_that_the_user_names(self):
+        self.record([{"process": 3, "f": "lease", "value": 9, "left": 1, "error": None}])
+        fields = "value=value,value=process,value=call,result=left,result=error,result=return"
+        self.assertEqual(self.asked("--field " + fields), [
+            {"f": "lease", "value": {"value": 9, "process": 3, "call": 0}, "type": "ok",
+             "result": {"left": 1, "error": None, "return": 5}}])
+
     def test_are_split_by_the_key_that_the_model_names(self):
         self.model(ACCOUNTS)
         operations = [{"f": "deposit", "value": {"account": name, "amount": 1},
@@ -154,7 +214,7 @@ class Operations(Models):
         for advice, *operations in [
             ("--field result=swapped", {"f": "cas", "value": [1, 2], "swapped": False}),
             ("--field result=ok", {"f": "write", "value": 1, "ok": False}),
-            ("too large", {"f": "write", "value": 1e19}),
+            ("too large", {"f": "write", "value": 10**20}),
             ("in one field", {"f": "read", "result": 1}, {"f": "read", "value": 1}),
         ]:
             with self.subTest(advice):
@@ -197,7 +257,7 @@ class Failures(Models):
             """echo '{"initial": 0, "raeds": []}'; cat""": "'raeds' must be left out",
             first + "read line; kill -SEGV $$": '(it was asked \'{"state":0,"f":"write"',
             first + "while read line; do echo true; done": "not a list of states",
-            first + "while read line; do echo '[1e30]'; done": "fit 64 bits",
+            first + "while read line; do echo '[100000000000000000001]'; done": "fit 64 bits",
             first + "while read line; do echo '[7]'; done": "lists read as a read",
             first + r"while read line; do printf '[0]\n[0]\n'; done": "nobody asked for",
             first + "while read line; do echo '[0]'; echo '[0]'; done": "nobody asked for",
@@ -205,6 +265,20 @@ class Failures(Models):
             with self.subTest(script):
                 self.write("model.py", "#!/bin/sh\n" + script)
                 self.assertIn(error, self.check(2))
+
+    def test_a_model_must_be_able_to_refuse(self):
+        self.record([{"f": "draw", "result": n + 1} for n in range(3000)])
+        for answer, code in (("[after]", 2), ("[after] if op['result'] == after else None", 0)):
+            self.model(f"""import json, sys
+print('{{"initial": 0}}')
+for op in map(json.loads, sys.stdin):
+    after = op["state"] + 1
+    print("asked", file=sys.stderr)
+    print(json.dumps({answer}))
+""")
+            said = self.check(code)
+            self.assertEqual("refused no step" in said, code == 2)
+            self.assertIn("asked\n", said)
 
     def test_a_model_that_hangs_is_ended(self):
         self.record(STALE)

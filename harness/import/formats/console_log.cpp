@@ -101,7 +101,8 @@ class Completer {
 
 class ConsoleReader {
  public:
-  explicit ConsoleReader(const Source& source) : source_(source) {}
+  ConsoleReader(const Source& source, bool is_literal)
+      : source_(source), parsed_{.is_literal = is_literal} {}
 
   Result<RecordedHistory> read() {
     history_.expect_op_a_line(source_.text());
@@ -219,8 +220,8 @@ bool looks_like_console_log(std::string_view text) {
   return false;
 }
 
-Result<RecordedHistory> read_console_log(const Source& source) {
-  return ConsoleReader(source).read();
+Result<RecordedHistory> read_console_log(const Source& source, bool is_literal) {
+  return ConsoleReader(source, is_literal).read();
 }
 
 }  // namespace faultline::formats

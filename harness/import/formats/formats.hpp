@@ -14,11 +14,11 @@ namespace faultline::formats {
 
 // Jepsen's console logs and jepsen.log, among them the etcd logs of Knossos, ahorn and Porcupine.
 bool looks_like_console_log(std::string_view text);
-Result<RecordedHistory> read_console_log(const Source& source);
+Result<RecordedHistory> read_console_log(const Source& source, bool is_literal = false);
 
 // Jepsen's history.txt.
 bool looks_like_history_txt(std::string_view text);
-Result<RecordedHistory> read_history_txt(const Source& source);
+Result<RecordedHistory> read_history_txt(const Source& source, bool is_literal = false);
 
 // The operations.json of etcd's robustness tests.
 bool looks_like_operations_json(std::string_view text);

@@ -2,10 +2,12 @@
 
 #include <algorithm>
 #include <charconv>
+#include <stdexcept>
 #include <utility>
 
 #include "harness/import/formats/edn_ops.hpp"
 #include "harness/import/formats/formats.hpp"
+#include "harness/import/formats/literal_value.hpp"
 #include "harness/import/records/bare_words.hpp"
 #include "harness/store/jsonl/op_words.hpp"
 
@@ -83,7 +85,12 @@ LogMatch match_value(std::string_view line, std::size_t at, LogLine& out, Fault&
     fault = reader.fault();
     return LogMatch::fault;
   }
-  out.op.value = form.value();
+  try {
+    out.op.value = out.is_literal ? literal_value(form) : form.value();
+  } catch (const std::range_error& error) {
+    fault = {at, error.what()};
+    return LogMatch::fault;
+  }
   out.value = form.source;
   out.error = without_blanks(line.substr(reader.at()));
   return LogMatch::op;
@@ -102,7 +109,7 @@ std::size_t behind_time(std::string_view line, std::size_t at) {
 
 LogMatch match_log_line(std::string_view line, std::size_t at, SymbolCache& symbols, LogLine& out,
                         Fault& fault) {
-  out = LogLine{};
+  out = {.is_literal = out.is_literal};
   const bool is_logged = at > 0;
   at = behind_time(line, at);
   std::string_view process = next_word(line, at);
@@ -152,13 +159,13 @@ bool looks_like_history_txt(std::string_view text) {
   return match_log_line(line.text, 0, symbols, parsed, fault) != LogMatch::no_op;
 }
 
-Result<RecordedHistory> read_history_txt(const Source& source) {
+Result<RecordedHistory> read_history_txt(const Source& source, bool is_literal) {
   RecordedHistory history;
   history.format = "history-txt";
   history.nil_read_unconstrained = true;
   history.expect_op_a_line(source.text());
   SymbolCache symbols;
-  LogLine parsed;
+  LogLine parsed{.is_literal = is_literal};
   Fault fault;
   std::size_t continued = 0;
   Lines lines(source.text());

@@ -13,9 +13,10 @@
 namespace faultline::formats {
 
 struct LogLine {
-  Op op;                   // without its error; time is 0, for none is recorded
-  std::string_view value;  // as written
-  std::string_view error;  // the rest of the line, without blanks around it
+  Op op = {};                   // without its error; time is 0, for none is recorded
+  std::string_view value = {};  // as written
+  std::string_view error = {};  // the rest of the line, without blanks around it
+  bool is_literal = false;      // The caller sets this for a user's model; see literal_value().
 };
 
 enum class LogMatch { op, no_op, fault };

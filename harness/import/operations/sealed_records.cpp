@@ -11,66 +11,14 @@
 
 #include "harness/core/tools/utf8.hpp"
 #include "harness/import/formats/edn_ops.hpp"
+#include "harness/import/formats/literal_value.hpp"
 #include "harness/import/operations/outcomes.hpp"
 #include "harness/import/operations/versioned_puts.hpp"
 #include "harness/import/schema/other_names.hpp"
-#include "harness/json/json_value.hpp"
 #include "harness/store/jsonl/op_words.hpp"
 #include "harness/store/jsonl/symbol_cache.hpp"
 
 namespace faultline::formats {
-namespace {
-
-using NamedForms = std::vector<std::pair<std::string, const Edn*>>;
-
-Value literal_value(const Edn& form);
-
-Value fitting_value(const Json& json) {
-  std::optional<Value> value = any_value(json);
-  if (!value) throw std::range_error("a number is too large, or a value is nested too deeply");
-  return std::move(*value);
-}
-
-// A number that JSON cannot spell, such as the ratio 2/3, stays a text.
-Value literal_number(const Edn& form) {
-  if (const auto number = form.integer()) return *number;
-  const Json json = Json::parse(form.source, nullptr, false);
-  return json.is_number() ? fitting_value(json) : Value(form.source);
-}
-
-Value literal_object(const NamedForms& members) {
-  Json object = Json::object();
-  for (const auto& [name, form] : members) object[name] = to_json(literal_value(*form));
-  return fitting_value(object);
-}
-
-std::string name_of_member(const Edn& key) {
-  return key.is_text() ? key.text() : std::string(key.spelling());
-}
-
-// Returns the form as JSON has it. A keyword is a text, and a set a sorted list.
-Value literal_value(const Edn& form) {
-  if (form.kind == Edn::Kind::tagged) return literal_value(form.untagged());
-  if (form.kind == Edn::Kind::boolean) return Value::of_json(form.value().text());
-  if (form.is_number()) return literal_number(form);
-  if (form.kind == Edn::Kind::text && form.source.starts_with('{')) {  // in the cell of a table
-    const Json json = Json::parse(form.source, nullptr, false);
-    if (json.is_object()) return fitting_value(json);
-  }
-  if (form.is_map()) {
-    NamedForms members;
-    for (std::size_t i = 0; i + 1 < form.items.size(); i += 2)
-      members.emplace_back(name_of_member(form.items[i]), &form.items[i + 1]);
-    return literal_object(members);
-  }
-  if (form.items.empty()) return form.value();
-  Value::List items;
-  for (const Edn& item : form.items) items.push_back(literal_value(item));
-  if (!form.is_sequence()) std::ranges::sort(items);
-  return items;
-}
-
-}  // namespace
 
 class SealedRecords::Sealer {
  public:
@@ -128,6 +76,7 @@ class SealedRecords::Sealer {
     };
     LiteralOperation& operation = operations_.emplace_back();
     NamedForms arguments;
+    NamedForms results;
     for (std::size_t i = 0; i < items.size(); i += 2) {
       const Use use = known_use(items[i].name());
       const Edn& form = items[i + 1];
@@ -135,11 +84,14 @@ class SealedRecords::Sealer {
       if (use == Use::function) {
         operation.f =
             symbols_.of(given_.function(form.name().empty() ? form.source : word_of(form)));
-      } else if (use == Use::result) {
-        operation.result = literal_value(form);
       } else {
-        arguments.emplace_back(name_of_member(items[i]), &form);
+        (use == Use::result ? results : arguments)
+            .emplace_back(original_name(name_of_member(items[i])), &form);
       }
+    }
+    if (!results.empty()) {
+      const bool is_one = is_versioned() || (results.size() == 1 && !joins_results_);
+      operation.result = is_one ? literal_value(*results.back().second) : literal_object(results);
     }
     if (has_argument && arguments.size() == 1 && !is_versioned()) {
       operation.argument = literal_value(*arguments.front().second);
@@ -170,7 +122,8 @@ class SealedRecords::Sealer {
     std::vector<Field> fields;
     for (const auto& [name, use] : uses_) {
       if (use == Use::left || use == Use::without_role || name == kOnlyFunction) continue;
-      fields.push_back({name, use == Use::argument ? Role::value : schema_.role_of(name)});
+      fields.push_back({std::string(original_name(name)),
+                        use == Use::argument ? Role::value : schema_.role_of(name)});
     }
     return fields;
   }
@@ -212,6 +165,7 @@ class SealedRecords::Sealer {
 
   const Schema schema_;
   const Schema given_;
+  const bool joins_results_ = given_.names(Role::result).size() > 1;
   std::map<std::string, Use, std::less<>> uses_;
   std::vector<LiteralOperation> operations_;  // Each pass over the records adds them anew.
   SymbolCache symbols_;

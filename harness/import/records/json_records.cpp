@@ -19,11 +19,15 @@ class JsonRecordReader : public RecordReader {
 
   bool next(Record& record) override {
     if (!find_record()) return false;
-    if (count_ == 1 && gap_.empty()) gap_ = text_.substr(end_ - 1, at_ + 2 - end_);
+    if (count_ == 1 && gap_.empty()) {
+      gap_ = text_.substr(end_ - 1, at_ + 2 - end_);
+      has_lines_ &= gap_.find('\n') != std::string_view::npos;
+    }
     record.begin(at_, lines_.at(&text_[at_]));
     record.follows_list = has_list_ended_;
     if (parser_.parse(at_, record.tree, record)) {
       end_ = at_;
+      if (count_ == 0) has_lines_ = text_.substr(0, end_).find('\n', record.offset) == text_.npos;
       ++count_;
       return true;
     }
@@ -34,13 +38,20 @@ class JsonRecordReader : public RecordReader {
     return true;
   }
 
-  // The next record begins where the text looks as it does between the first two.
+  // If each record has a line of its own, the next one begins where the text looks as it does
+  // between the first two. Otherwise that could be between two objects inside a record.
   bool skip_to(std::size_t offset, Record& record) override {
-    const std::size_t gap = text_.find(gap_, std::max(offset, at_ - 1));
-    if (gap == std::string_view::npos) return false;
-    at_ = gap + gap_.size() - 1;
-    lines_ = LineCounter(text_.substr(at_));  // a sample needs no lines
-    return next(record);
+    if (has_lines_) {
+      const std::size_t gap = text_.find(gap_, std::max(offset, at_ - 1));
+      if (gap == std::string_view::npos) return false;
+      at_ = gap + gap_.size() - 1;
+    }
+    while (at_ < offset && !is_python_ && find_record() && text_[at_] == '{')
+      at_ = std::min(form_end(text_, at_), text_.size());
+    lines_ = LineCounter(text_.substr(std::min(at_, text_.size())));  // a sample needs no lines
+    bool has_record = next(record);
+    while (has_record && record.offset < offset) has_record = next(record);
+    return has_record;
   }
 
   Result<void> finish(RecordedHistory& history) const override {
@@ -114,6 +125,7 @@ class JsonRecordReader : public RecordReader {
   std::size_t end_ = 0;  // of the last record
   std::size_t count_ = 0;
   std::string_view gap_;  // from the last brace of the first record to the first of the second
+  bool has_lines_ = false;
   bool is_in_list_ = false;
   bool has_list_ended_ = false;
 };

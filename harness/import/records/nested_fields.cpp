@@ -90,10 +90,17 @@ class Unfolding {
   bool step() {
     if (!std::ranges::any_of(map_.items, &Edn::is_map)) return false;
     if (lift_given()) return true;
-    if (given_.operations) return false;
+    // A user's model gets its values whole, and an operation with its own times is no event.
+    const auto is_call = [](std::string_view name, const Edn&) {
+      return time_name(name).role == TimeRole::call || name == name_of(Role::f);
+    };
+    if (given_.operations && field_where(map_, is_call)) return false;
     for (std::size_t at = 0; at + 1 < map_.items.size(); at += 2) {
       if (!map_.items[at + 1].is_map()) continue;
-      if (unfold_call(at) || unfold_rest(at) || unfold_event(at) || unfold_group(at)) return true;
+      if (given_.operations
+              ? unfold_event(at)
+              : unfold_call(at) || unfold_rest(at) || unfold_event(at) || unfold_group(at))
+        return true;
     }
     return false;
   }
@@ -209,9 +216,10 @@ class Unfolding {
     if (!op_type(word) && event_word(word) == EventWord::none) return false;
     Edn& content = variant[1];
     const bool is_call = word == "invoke" || event_word(word) == EventWord::call;
-    if (!content.is_map() ||
+    const std::string_view of_call = given_.operations ? "value" : "op";
+    if (!content.is_map() || (given_.operations && !is_whole) ||
         (content.items.size() == 2 && is_variant_name(content.items[0].name())))
-      return spread(at, name, variant[0], {text_form(is_call ? "op" : "result"), content});
+      return spread(at, name, variant[0], {text_form(is_call ? of_call : "result"), content});
     return spread(at, name, variant[0], std::move(content.items));
   }
 

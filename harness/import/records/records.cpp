@@ -6,6 +6,7 @@
 #include <filesystem>
 #include <utility>
 
+#include "harness/import/formats/edn_ops.hpp"
 #include "harness/import/records/nested_fields.hpp"
 #include "harness/import/schema/other_names.hpp"
 #include "harness/store/jsonl/op_words.hpp"
@@ -28,6 +29,10 @@ const Record* Records::Pass::prepared() {
     const std::filesystem::path file = records_.source().file_of_line(record_.line);
     if (!file.empty()) record_.add(kClientFile, record_.keep(file.stem().string()));
   }
+  for (const std::string& name : records_.copies_) {
+    if (const Edn* const form = find_keyword(record_.tree, original_name(name)))
+      record_.add(name, Edn(*form));
+  }
   if (records_.adds_function_ && record_.tree.is_map())
     record_.add(kOnlyFunction, {Edn::Kind::text, kNameOfOnlyFunction, {}});
   if (records_.rewrite_) records_.rewrite_(record_);
@@ -45,6 +50,9 @@ Records::Records(const Source& source, Schema given, MakeReader make_reader,
       given_(std::move(given)),
       make_reader_(std::move(make_reader)),
       names_files_(given_.first(Role::process) == kClientFile) {
+  for (const Field& field : given_.fields) {
+    if (field.name.starts_with(kCopyOf)) copies_.push_back(field.name);
+  }
   take_sample(columns);
   const auto names_function = [this](const Member& member) {
     if (given_.has(Role::f)) return member.name == given_.first(Role::f);

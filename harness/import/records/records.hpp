@@ -18,6 +18,13 @@ namespace faultline::formats {
 
 // Literal operations need no function. If no record has one, each gets this field and this name.
 inline constexpr std::string_view kOnlyFunction = "function_";
+// A given field whose name begins like this is added to each record, as a copy of the field that
+// the rest names. So one field can have two roles.
+inline constexpr std::string_view kCopyOf = "copy of ";
+
+inline std::string_view original_name(std::string_view name) {
+  return name.substr(name.starts_with(kCopyOf) ? kCopyOf.size() : 0);
+}
 inline constexpr std::string_view kNameOfOnlyFunction = "apply";
 
 class Records {
@@ -83,6 +90,7 @@ class Records {
   Schema given_;
   MakeReader make_reader_;
   std::vector<Member> members_;
+  std::vector<std::string> copies_;  // see kCopyOf
   std::size_t first_offset_ = 0;
   std::optional<Fault> first_fault_;
   bool has_nested_fields_ = true;  // unless the sample shows that there are none

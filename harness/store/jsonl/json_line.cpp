@@ -5,6 +5,7 @@
 
 #include "harness/core/tools/utf8.hpp"
 #include "harness/json/json_value.hpp"
+#include "harness/json/long_numbers.hpp"
 
 namespace faultline::formats {
 
@@ -168,8 +169,9 @@ bool JsonLine::other_json(Value& value) {
     if (c == '"') is_quoted = !is_quoted;
     if (!is_quoted) depth += (c == '{' ? 1 : 0) - (c == '}' ? 1 : 0);
   }
-  const Json whole = Json::parse(line_.substr(begin, at_ - begin), nullptr, false);
-  const std::optional<Value> read = whole.is_object() ? any_value(whole.front()) : std::nullopt;
+  const std::string_view text = line_.substr(begin, at_ - begin);
+  const Json whole = Json::parse(text, nullptr, false);
+  const auto read = whole.is_object() ? any_value(whole.front(), text) : std::nullopt;
   if (read) value = *read;
   return read || fail_at(begin, R"({"json": and any JSON)");
 }
