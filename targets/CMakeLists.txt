@@ -30,7 +30,7 @@ faultline_library(faultline_target_parts
 
 # Requests to nodes that speak HTTP.
 faultline_library(faultline_http COLD SOURCES engine/http_connection.cpp engine/node_requests.cpp
-  LINK faultline_core)
+  LINK faultline_core faultline_inflated)
 
 # Where the versions of real programs come from.
 set(FAULTLINE_INSTALL_SCRIPT ${CMAKE_CURRENT_BINARY_DIR}/install_script.cpp)

@@ -1,12 +1,17 @@
 add_subdirectory(grpc)
 add_subdirectory(openapi)
 
+find_package(ZLIB REQUIRED)
+faultline_library(faultline_inflated COLD SOURCES inflated.cpp LINK ZLIB::ZLIB)
+
 faultline_library(faultline_api COLD SOURCES
+  answer_body.cpp
   answer_check.cpp
   api_workload.cpp
   call_op.cpp
   compare/cluster.cpp
   compare/comparer.cpp
+  compare/effects.cpp
   compare/noise.cpp
   compare/outcome.cpp
   compare/quiet.cpp

@@ -129,8 +129,9 @@ class AnswerCheck final : public Checker {
                   "no answers were compared after the last call: " + printable(why));
     } else if (report.verdict == Verdict::valid && !has_data) {
       set_unknown(report, DoubtKind::too_little_tested,
-                  "every compared read was refused, so no data were compared; the reads may lack "
-                  "'headers' or 'arguments' in the target's 'api', or nothing was left to read");
+                  "no compared read has shown the effect of a write, so no data were compared; the "
+                  "calls may lack 'headers' or 'arguments' in the target's 'api', or nothing was "
+                  "left to read");
     }
     return report;
   }

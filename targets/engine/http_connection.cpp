@@ -15,7 +15,10 @@
 #include <boost/beast/http.hpp>
 #include <cassert>
 #include <chrono>
+#include <optional>
 #include <utility>
+
+#include "harness/api/inflated.hpp"
 
 namespace faultline {
 namespace {
@@ -27,6 +30,7 @@ using std::chrono::nanoseconds;
 using std::chrono::steady_clock;
 
 constexpr std::uint64_t kBodyLimitBytes = 16 << 20;
+constexpr std::uint32_t kHeaderLimitBytes = 1 << 20;
 
 // Closing resets. Set on the bare descriptor: a socket of Asio that knows of it undoes it in its
 // destructor.
@@ -37,13 +41,14 @@ void prepare(int fd) {
   ::setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
 }
 
-http::request<http::string_body> message_of(HttpRequest&& request, const std::string& host) {
+http::request<http::string_body> message_of(HttpRequest&& request, const std::string& address,
+                                            std::uint16_t port) {
   http::request<http::string_body> message;
   message.version(11);
   if (request.method.empty()) request.method = request.body.empty() ? "GET" : "POST";
   message.method_string(request.method);
   message.target(request.path);
-  message.set(http::field::host, host);
+  message.set(http::field::host, port == 80 ? address : address + ":" + std::to_string(port));
   if (!request.body.empty()) message.set(http::field::content_type, "application/json");
   for (const auto& [name, value] : request.headers) message.set(name, value);
   message.body() = std::move(request.body);
@@ -66,6 +71,27 @@ HttpAnswer after_sending(const error_code& error) {
   const bool timed_out = error == beast::error::timeout;
   return unanswered(timed_out ? HttpAnswer::Kind::timed_out : HttpAnswer::Kind::lost,
                     reason_of(error));
+}
+
+// The final answer follows such a one (RFC 9110, 15.2).
+bool is_interim(unsigned status) {
+  return status / 100 == 1 && status != 101;
+}
+
+// Without an Accept-Encoding in the request, a server may choose any (RFC 9110, 12.5.3).
+HttpAnswer answer_of(http::response<http::string_body> response) {
+  if (response.result_int() < 200) return unanswered(HttpAnswer::Kind::lost, "another protocol");
+  HttpAnswer answer;
+  answer.kind = HttpAnswer::Kind::answered;
+  answer.status = static_cast<int>(response.result_int());
+  answer.location = response[http::field::location];
+  answer.body = std::move(response.body());
+  const auto coding = response[http::field::content_encoding];
+  if (beast::iequals(coding, "gzip") || beast::iequals(coding, "x-gzip") ||
+      beast::iequals(coding, "deflate")) {
+    if (auto text = api::inflated(answer.body, kBodyLimitBytes)) answer.body = std::move(*text);
+  }
+  return answer;
 }
 
 }  // namespace
@@ -128,7 +154,7 @@ Task<HttpAnswer> HttpConnection::ask(HttpRequest request, HttpTimeouts timeouts)
   // From here on this frame has it: it closes unless it is put back after a whole answer.
   std::unique_ptr<Link> link = std::move(link_);
   const http::request<http::string_body> message =
-      message_of(std::move(request), launching_.address(node_));
+      message_of(std::move(request), launching_.address(node_), port_);
   error_code error;
   auto token = asio::redirect_error(asio::use_awaitable, error);
   link->stream.expires_at(deadline);
@@ -138,20 +164,20 @@ Task<HttpAnswer> HttpConnection::ask(HttpRequest request, HttpTimeouts timeouts)
   }
   if (error) co_return after_sending(error);
 
-  http::response_parser<http::string_body> parser;
-  parser.body_limit(kBodyLimitBytes);
-  co_await http::async_read(link->stream, link->buffer, parser, token);
-  if (error) co_return after_sending(error);
-
-  HttpAnswer answer;
-  answer.kind = HttpAnswer::Kind::answered;
-  answer.status = static_cast<int>(parser.get().result_int());
-  answer.location = parser.get()[http::field::location];
-  answer.body = std::move(parser.get().body());
-  // An interim response; that to the request may follow, and is not waited for: etcd sends none.
-  if (answer.status < 200) co_return unanswered(HttpAnswer::Kind::lost, "an interim answer");
+  std::optional<http::response_parser<http::string_body>> parser;
+  while (!parser || is_interim(parser->get().result_int())) {
+    parser.emplace();
+    parser->header_limit(kHeaderLimitBytes);
+    parser->body_limit(kBodyLimitBytes);
+    parser->skip(message.method() == http::verb::head);
+    co_await http::async_read(link->stream, link->buffer, *parser, token);
+    if (error) co_return after_sending(error);
+  }
+  const bool keeps_alive = parser->keep_alive();
+  HttpAnswer answer = answer_of(parser->release());
+  if (answer.kind != HttpAnswer::Kind::answered) co_return answer;
   // What is left over nobody asked for. It would be taken for the next answer.
-  if (parser.keep_alive() && link->buffer.size() == 0) link_ = std::move(link);
+  if (keeps_alive && link->buffer.size() == 0) link_ = std::move(link);
   co_return answer;
 }
 
@@ -187,9 +213,10 @@ Task<bool> HttpStream::open(HttpRequest request, HttpTimeouts timeouts, bool goe
   if (!reason.empty()) co_return false;
   auto reading = std::make_unique<Reading>();
   reading->link = std::move(connection_.link_);
+  reading->parser.header_limit(kHeaderLimitBytes);
   reading->parser.body_limit(boost::none);
-  http::request<http::string_body> message =
-      message_of(std::move(request), connection_.launching_.address(connection_.node_));
+  http::request<http::string_body> message = message_of(
+      std::move(request), connection_.launching_.address(connection_.node_), connection_.port_);
   error_code error;
   auto token = asio::redirect_error(asio::use_awaitable, error);
   HttpConnection::Link& link = *reading->link;

@@ -54,6 +54,7 @@ void Comparer::see(const Op& event) {
 
 void Comparer::see_reply(NodeId node, const Request& request, const Reply& reply, bool was_healed) {
   const Call& call = *request.call;
+  effects_.see(request, reply);
   if (call.is_read && reply.kind == Reply::Kind::done && !versions_.has_upgrade_begun())
     versions_.learn(call.name, reply.body);
   if (call.is_read) return choice_.see(request);
@@ -172,8 +173,15 @@ Task<> Comparer::read(std::vector<NodeId> nodes, bool follows_fault) {
   constexpr Duration kTimeToLearn = 6 * kSecond;
   const Duration back_off = std::max<Duration>(0, quiet_.reconnected(clock_.now()) - clock_.now());
   const Duration patience = std::max({setup_.recovery_bound, setup_.api->settle, kTimeToLearn});
-  const Readings::Setup setup{std::move(nodes), std::max(setup_.timeout, setup_.recovery_bound / 2),
-                              back_off + patience, follows_fault, [this] { return is_spoiled(); }};
+  const auto shows_write = [this](const Request& request, const Reply& reply) {
+    return effects_.are_shown_by(request, reply, *noise_);
+  };
+  const Readings::Setup setup{std::move(nodes),
+                              std::max(setup_.timeout, setup_.recovery_bound / 2),
+                              back_off + patience,
+                              follows_fault,
+                              [this] { return is_spoiled(); },
+                              shows_write};
   co_await readings_->compare(setup, outcome_);
   if (!health_.is_whole)
     std::erase_if(outcome_.anomalies, [](const auto& one) { return one.kind == kUnansweredCall; });

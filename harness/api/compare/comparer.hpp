@@ -6,6 +6,7 @@
 #include <string>
 
 #include "harness/api/compare/cluster.hpp"
+#include "harness/api/compare/effects.hpp"
 #include "harness/api/compare/quiet.hpp"
 #include "harness/api/compare/read_choice.hpp"
 #include "harness/api/driver.hpp"
@@ -54,6 +55,7 @@ class Comparer {
   Cluster cluster_;
   ReadChoice choice_;
   Versions versions_;
+  Effects effects_;
   std::optional<Noise> noise_;  // The nodes have their addresses only once they run.
   std::optional<Readings> readings_;
   // This has the latest write of each name that got no answer, and its node.

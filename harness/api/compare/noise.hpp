@@ -39,6 +39,11 @@ class Noise {
   std::vector<FieldDifference> differences(const std::string& call, const Reply& first,
                                            const Reply& second);
 
+  // Returns the answer without its noise.
+  nlohmann::json data_of(const std::string& call, const Json& body) {
+    return cleaned(call + " ", body);
+  }
+
   // Takes an answer about something that was never written. What changes there describes the node
   // or the cluster, if the answer about a real thing has the same value in that place.
   void learn_from_unused(const std::string& call, const Reply& reply);

@@ -40,7 +40,7 @@ struct Anomaly {
 
 struct Outcome {
   std::int64_t answers = 0;  // So many were compared with another one.
-  bool has_data = false;     // A read has succeeded, and was not merely refused.
+  bool has_data = false;     // One of them has shown the effect of a write.
   std::vector<Anomaly> anomalies = {};
   std::vector<std::string> expired = {};  // These calls' answers have changed without any fault.
   std::map<std::string, std::string> noise = {};  // It was learnt since the last comparison.

@@ -230,7 +230,7 @@ void Readings::decide_agreed(const Setup& setup, Reading& reading, bool did_diff
     // Two nodes could be a leader and its predecessor, which has not noticed that yet.
     reading.works_everywhere |= asked > 2 && !reading.earlier &&
                                 reading.latest.begin()->second.reply.kind == Reply::Kind::done;
-    return accept(reading, outcome);
+    return accept(setup, reading, outcome);
   }
   const bool insists = did_differ || served_by_all_.contains(call.name);
   const Duration patience = reading.works_everywhere ? kPatienceWithErrors * setup.patience
@@ -240,7 +240,7 @@ void Readings::decide_agreed(const Setup& setup, Reading& reading, bool did_diff
   const auto failing = std::ranges::find_if_not(reading.latest, is_answered);
   if (reading.works_everywhere && failing != reading.latest.end())
     outcome.anomalies.push_back(unanswered(reading.read, failing->second, waited));
-  accept(reading, outcome);
+  accept(setup, reading, outcome);
 }
 
 // Many systems answer arguments that they dislike with a server error. So an error matters only if
@@ -262,13 +262,14 @@ void Readings::decide_unanswered(const Setup& setup, Reading& reading, Duration 
   outcome.anomalies.push_back(unanswered(reading.read, reading.latest.begin()->second, waited));
 }
 
-void Readings::accept(Reading& reading, Outcome& outcome) {
+void Readings::accept(const Setup& setup, Reading& reading, Outcome& outcome) {
   const std::vector<const Seen*> all = witnesses(reading);
   const std::string& call = reading.read.call->name;
   std::set<NodeId> nodes;  // Redirects may have led to the same one.
   for (const Seen* const seen : all) nodes.insert(seen->node);
-  outcome.has_data |= all.front()->reply.kind == Reply::Kind::done;
-  outcome.answers += std::ssize(nodes) - (reading.earlier && !expiring_.contains(call) ? 0 : 1);
+  const auto compared = std::ssize(nodes) - (reading.earlier && !expiring_.contains(call) ? 0 : 1);
+  outcome.answers += compared;
+  outcome.has_data |= setup.shows_write(reading.read, all.front()->reply) && compared > 0;
   reading.is_open = false;
   // A mixed cluster may lack fields, so the last version is compared with an answer from before.
   if (!reading.earlier || !all.front()->origin.is_mixed()) reading.earlier = *all.front();

@@ -35,6 +35,7 @@ class Readings {
     // Without a fault, a change on which all nodes agree is taken for something that has expired.
     bool follows_fault = true;
     std::function<bool()> is_spoiled;  // If this gets true, the comparison ends without a result.
+    std::function<bool(const Request&, const Reply&)> shows_write;  // see Effects
   };
 
   // The references must outlive this object.
@@ -86,7 +87,7 @@ class Readings {
   void decide_unanswered(const Setup& setup, Reading& reading, Duration waited, Outcome& outcome);
   void decide_agreed(const Setup& setup, Reading& reading, bool did_differ, Duration waited,
                      Outcome& outcome);
-  void accept(Reading& reading, Outcome& outcome);
+  void accept(const Setup& setup, Reading& reading, Outcome& outcome);
 
   const TestedApi& api_;
   Connections& connections_;

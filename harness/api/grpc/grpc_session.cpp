@@ -7,6 +7,8 @@
 #include <cstdint>
 #include <new>
 
+#include "harness/api/inflated.hpp"
+
 namespace faultline::api {
 namespace {
 
@@ -96,6 +98,13 @@ std::optional<std::string_view> GrpcSession::Answer::message() const {
   if (data.size() < kGrpcPrefixBytes) return std::nullopt;
   const std::string_view rest = std::string_view(data).substr(kGrpcPrefixBytes);
   return data.starts_with(grpc_prefix(rest.size())) ? std::optional(rest) : std::nullopt;
+}
+
+std::optional<std::string> GrpcSession::Answer::unpacked_message() const {
+  if (!data.starts_with('\1')) return std::optional<std::string>(message());
+  const Answer plain{.data = '\0' + data.substr(1)};
+  const std::optional<std::string_view> packed = plain.message();
+  return packed ? inflated(*packed, kMaxGrpcAnswerBytes) : std::nullopt;
 }
 
 GrpcSession::GrpcSession() {

@@ -18,12 +18,14 @@ class GrpcSession {
   struct Answer {
     bool is_over = false;         // Nothing more will come.
     bool is_unprocessed = false;  // The server guarantees that it has not begun the call.
-    std::string status;           // the number in grpc-status; empty if no whole answer came
-    std::string error;            // grpc-message, decoded
-    std::string data;
+    std::string status = {};      // the number in grpc-status; empty if no whole answer came
+    std::string error = {};       // grpc-message, decoded
+    std::string data = {};
 
     // Returns nullopt unless `data` is exactly one message without compression.
     std::optional<std::string_view> message() const;
+    // Returns that message, or one that was compressed with gzip or deflate.
+    std::optional<std::string> unpacked_message() const;
   };
 
   GrpcSession();

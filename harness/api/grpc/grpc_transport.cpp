@@ -41,8 +41,8 @@ Reply grpc_error(const GrpcSession::Answer& answer) {
 Reply grpc_reply(const GrpcSession::Answer& answer, const ProtoFiles& files,
                  const std::string& path, BytesAs bytes_as) {
   if (answer.status != "0") return grpc_error(answer);
-  std::string why = "the answer is not one uncompressed message";
-  if (const std::optional<std::string_view> message = answer.message()) {
+  std::string why = "the answer is not one message, or is compressed with neither gzip nor deflate";
+  if (const std::optional<std::string> message = answer.unpacked_message()) {
     Result<Json> body = decode_answer(files, path, *message, bytes_as);
     if (body) return {Reply::Kind::done, "OK", std::move(*body)};
     why = body.error().message;

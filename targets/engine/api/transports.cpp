@@ -1,5 +1,6 @@
 #include "targets/engine/api/transports.hpp"
 
+#include "harness/api/answer_body.hpp"
 #include "harness/api/grpc/grpc_transport.hpp"
 #include "harness/api/names.hpp"
 #include "harness/api/openapi/http_request.hpp"
@@ -43,10 +44,12 @@ class HttpTransport final : public api::Transport {
     if (answer.kind == HttpAnswer::Kind::answered) {
       reply.kind = meaning_of_status(answer.status);
       reply.status = std::to_string(answer.status);
-      if (!answer.body.empty()) reply.body = api::json_or_text(answer.body);
+      if (!answer.body.empty()) reply.body = api::body_of_answer(answer.body);
       // Many services name what they have created only in this header.
-      if (answer.status == 201 && answer.body.empty() && !answer.location.empty())
-        reply.body["id"] = answer.location.substr(answer.location.rfind('/') + 1);
+      const std::string place =
+          answer.location.substr(0, answer.location.find_last_not_of('/') + 1);
+      if (answer.status == 201 && answer.body.empty() && !place.empty())
+        reply.body["id"] = place.substr(place.rfind('/') + 1);
     } else if (answer.kind == HttpAnswer::Kind::refused) {
       reply.kind = Reply::Kind::unserved;
       reply.status = "refused";
@@ -79,7 +82,7 @@ class ProgramTransport final : public api::Transport {
                 done.error.empty() ? to_string(done.type) : done.error.name()};
     if (done.type == OpType::ok) {
       reply.kind = done.error.empty() ? Reply::Kind::done : Reply::Kind::refused;
-      reply.body = api::json_or_text(done.value.text());
+      reply.body = api::body_of_answer(done.value.text());
     } else if (done.error == kTimeout ||
                (done.type == OpType::info && clock_.now() - begin >= shortest_timeout_)) {
       reply.kind = Reply::Kind::silent;

@@ -171,7 +171,7 @@ TEST(ApiComparison, ANewVersionMayNotLoseData) {
 TEST(ApiComparison, ARunWhoseReadsAreAllRefusedIsUnknown) {
   const Report report = FakeRun({}, ServiceBug::refuses_reads, 1).verdict();
   EXPECT_EQ(report.verdict, Verdict::unknown);
-  EXPECT_THAT(report.reason, testing::HasSubstr("every compared read was refused"));
+  EXPECT_THAT(report.reason, testing::HasSubstr("no compared read has shown the effect"));
 }
 
 TEST(ApiComparison, ARunThatComparesNothingIsUnknown) {

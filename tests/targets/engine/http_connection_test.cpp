@@ -58,6 +58,18 @@ TEST_F(HttpConnectionTest, AChunkedAnswerIsPutTogether) {
   EXPECT_EQ(ask_once(connection).body, "abcde");
 }
 
+TEST_F(HttpConnectionTest, InterimAnswersAndLongHeadersComeBeforeTheBody) {
+  ScriptedServer server(environment.loop(), "127.0.0.1", port, [](const auto&) {
+    return Reply{
+        "HTTP/1.1 100 Continue\r\n\r\nHTTP/1.1 103 Early Hints\r\nLink: </a>\r\n\r\n"
+        "HTTP/1.1 200 OK\r\nX: " +
+        std::string(20'000, 'x') + "\r\nContent-Length: 2\r\n\r\nok"};
+  });
+  HttpConnection connection(environment, 0, port);
+  for (int i = 0; i < 2; ++i) EXPECT_EQ(ask_once(connection).body, "ok");
+  EXPECT_EQ(server.connections, 1);
+}
+
 TEST_F(HttpConnectionTest, AConnectionThatIsNotToBeKeptIsNot) {
   ScriptedServer server(environment.loop(), "127.0.0.1", port, [](const auto&) {
     return Reply{"HTTP/1.1 200 OK\r\nConnection: close\r\nContent-Length: 0\r\n\r\n"};

@@ -154,6 +154,13 @@ TEST_F(Grpc, AMalformedAnswerLeavesTheEffectOpen) {
   EXPECT_EQ(reply.kind, Kind::unknown);
 }
 
+TEST_F(Grpc, ACompressedAnswerIsUnpacked) {
+  const std::string packed = "\170\234\343\140\7\0\0\31\0\20"s;  // zlib's for "\10\7"
+  EXPECT_EQ(answer_with(success(1, "\1\0\0\0"s + sized(packed))), "OK");
+  EXPECT_EQ(reply.body.dump(), R"({"n":7})");
+  EXPECT_EQ(answer_with(success(3, "\1\0\0\0"s + sized(packed.substr(0, 6)))), "malformed-answer");
+}
+
 TEST_F(Grpc, BadArgumentsAreNotSent) {
   arguments["n"] = "five";
   environment.run(send(kSecond));
