@@ -42,6 +42,11 @@ bool is_untouched(const Value& value) {
   return items.size() > 1 && std::ranges::count(items, items.front()) == std::ssize(items);
 }
 
+bool sets_zero(const Op& op) {
+  if (op.f == f::kCas) return op.value.is_pair() && op.value.items().back() == Value(0);
+  return (op.f == f::kWrite || op.f.name() == "put") && op.value == Value(0);
+}
+
 // Whether it takes out what others put in.
 bool takes(Symbol f) {
   static const std::array kTakes{f::kDequeue, Symbol::of("drain"), Symbol::of("pop")};
@@ -161,12 +166,15 @@ struct Looks {
   Counts counts;
   Symbol f;            // of the last one
   bool found = false;  // something, any of them
+  bool may_hold_zero = false;  // It was written, and so is a value like any other.
 
   void add(const Op& op) {
+    may_hold_zero |= op.type == OpType::invoke && sets_zero(op);
     if (op.f == kTransaction || (is_update(op.f) && !takes(op.f))) return;
     counts.add(op);
     f = op.f;
-    found = found || (op.type == OpType::ok && shows_change(op));
+    found = found || (op.type == OpType::ok &&
+                      (shows_change(op) || (may_hold_zero && op.value == Value(0))));
   }
   // Whether it may be for their own failures that they found nothing.
   bool are_blind() const { return !found && counts.failures() > counts.of(OpType::ok); }

@@ -107,6 +107,9 @@ TEST(Stats, ChangesThatNobodyCouldSeeAreUnknown) {
             "something was changed, but no read returned anything (malformed)")
       << "a fault explains the others";
   EXPECT_EQ(check("write", "read", {}, 1).verdict, Verdict::valid) << "most reads succeeded";
+  EXPECT_EQ(check("write", "read", {}, 9, 0).verdict, Verdict::unknown) << "0 was not written";
+  EXPECT_EQ(make_stats()->check(history.done(0, "write", 0).done(0, "read", 0)).verdict,
+            Verdict::valid);
   EXPECT_EQ(check("write", "read", {}, 9, 3).verdict, Verdict::valid) << "it was seen";
   EXPECT_EQ(make_stats()->check(HistoryBuilder().done(0, "acquire").done(0, "release")).verdict,
             Verdict::valid)
