@@ -83,6 +83,14 @@ bool occurs(std::string_view part, std::string_view text, std::int64_t times) {
   return true;
 }
 
+// Brackets may list characters, as in a shell, or be a part of an identity that was pasted.
+bool matches_pattern(const std::string& pattern, const std::string& text) {
+  std::string literal;
+  for (const char c : pattern) literal += c == '[' ? "[[]" : std::string(1, c);
+  return ::fnmatch(pattern.c_str(), text.c_str(), 0) == 0 ||
+         ::fnmatch(literal.c_str(), text.c_str(), 0) == 0;
+}
+
 // All that signs can ask of a finding.
 class FindingTraits {
  public:
@@ -154,8 +162,7 @@ class FindingTraits {
 
   bool fits(const BugSigns& signs) const {
     const auto is_identity = [&](const std::string& pattern) {
-      return ::fnmatch(pattern.c_str(), finding_.identity.c_str(), 0) == 0 ||
-             ::fnmatch(pattern.c_str(), variant_.c_str(), 0) == 0;
+      return matches_pattern(pattern, finding_.identity) || matches_pattern(pattern, variant_);
     };
     return has_one({finding_.kind}, signs.kinds) && has_one({plan_.workload}, signs.workloads) &&
            (signs.identities.empty() || std::ranges::any_of(signs.identities, is_identity)) &&

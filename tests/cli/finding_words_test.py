@@ -163,6 +163,14 @@ class FindingWords(ScratchTarget):
         self.write("kv/known-bugs.json", json.dumps(
             [{"name": f"#{i}", "about": "a bug", "may-be": [one]} for i, one in enumerate(signs)]))
 
+    def test_an_identity_may_have_brackets(self) -> None:
+        self.need_virtual_time()
+        panic = r"echo up; printf 'panic: out of range [4]\n\ngoroutine 1 [running]:\n'; sleep 999"
+        self.describe(start=["sh", "-c", panic])
+        self.list_bugs({"kinds": ["node-crashed"], "identities": ["panic: out of range [#]*"]})
+        test = "test --target kv --env virtual --nemesis none --time-limit 1 --rate 10"
+        self.assertIn("may be #0", self.run_program(test, 1).stdout)
+
     def test_a_crash_names_the_only_bug_that_its_own_log_points_at(self) -> None:
         self.op(0, "write", 1)
         self.op("nemesis", "died", ["n1", "was ended by signal 11"], key=None)
