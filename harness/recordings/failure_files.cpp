@@ -39,7 +39,9 @@ void store_short_test(const RunDirectory& run, const ShortTest& test) {
                                         {"finding", test.finding},
                                         {"cause", test.cause},
                                         {"steps", test.steps},
-                                        {"failed-in", test.rate.text()}});
+                                        {"failed-in", test.rate.text()},
+                                        {"findings", test.findings},
+                                        {"stand-in", test.is_stand_in}});
 }
 
 std::optional<ShortTest> stored_short_test(const std::filesystem::path& run) {
@@ -54,6 +56,10 @@ std::optional<ShortTest> stored_short_test(const std::filesystem::path& run) {
   };
   ShortTest test{path_in("run"),         path_in("file"),        text_in(json, "finding"),
                  text_in(json, "cause"), text_in(json, "steps"), rate_in(json)};
+  for (const Json& finding : json.contains("findings") ? json["findings"] : Json()) {
+    if (finding.is_string()) test.findings.push_back(finding.get<std::string>());
+  }
+  test.is_stand_in = json.contains("stand-in") && json["stand-in"] == true;
   if (!exists(test.run / kRegressionFile, ignored)) return std::nullopt;
   return test;
 }

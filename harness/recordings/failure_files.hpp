@@ -6,6 +6,7 @@
 #include <filesystem>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "harness/plan/failure_rate.hpp"
 #include "harness/store/run_directory.hpp"
@@ -25,6 +26,8 @@ struct ShortTest {
   std::string cause;           // see cause_of(); empty if it is not known
   std::string steps;           // the steps as YAML; empty unless the test is a scenario
   FailureRate rate;
+  std::vector<std::string> findings = {};  // all of that run; empty unless `cause` is known
+  bool is_stand_in = false;  // It was not made of this run, so its bug may be another one.
 };
 
 void store_short_test(const RunDirectory& run, const ShortTest& test);

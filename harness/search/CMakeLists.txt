@@ -44,6 +44,7 @@ faultline_library(faultline_searches COLD SOURCES
   regression/retelling.cpp
   shrink/call_edits.cpp
   shrink/draft.cpp
+  shrink/draft_choice.cpp
   shrink/draft_trials.cpp
   shrink/first_drafts.cpp
   shrink/other_failures.cpp

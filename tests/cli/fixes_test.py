@@ -67,6 +67,9 @@ class Fixes(Edits):
         self.assertRegex(said, r"It still fails, in \d+ of \d+ runs")
         self.edit("store/server.py", SHORTCUT, "")
         self.assertEqual(self.answer(0), "gone")
+        self.edit(failed / "short-test.json", '"stand-in": false', '"stand-in": true')
+        self.assertIn("with the same test", self.run_program(f"replay {failed} --for 1", 2).stdout)
+        self.edit(failed / "short-test.json", '"stand-in": true', '"stand-in": false')
         self.assertIn("that this is gone", self.run_program("test short.yaml --seeds 5").stdout)
 
         self.write("rare.yaml", re.sub("failed-in: .*", "failed-in: 1 of 900 runs", text))
@@ -92,6 +95,24 @@ class Fixes(Edits):
         self.edit("store/server.py", SHORTCUT, "")
         self.edit("store/target.json", '"leader"', '// "leader"')
         self.assertIn("could no longer be played", self.run_program("replay", 2).stdout)
+
+    def test_an_election_that_only_the_bug_lets_a_node_win_counts_as_played(self):
+        self.write("lost.yaml", """failed-in: 10 of 10 runs
+lenient: true
+steps:
+  - writes: 2
+  - name: {behind: follower}
+  - drop: {message: [entries, snapshot], to: behind}
+  - writes: 3
+  - elect: {nodes: behind, within: 3s}
+  - heal
+""")
+        self.assertIn("did not win", self.run_program("test lost.yaml --seed 1").stdout)
+
+    def test_a_search_gives_its_failure_a_rate(self):
+        self.run_program("campaign stale.yaml --target store --no-sweep --no-shrink --jobs 1", 1)
+        self.edit("store/server.py", SHORTCUT, "")
+        self.assertIn("which failed in 1 of ", self.run_program("replay --for 1", (0, 2)).stdout)
 
     def test_a_search_ends_with_a_short_test_of_its_failure(self):
         self.variables.pop("FAULTLINE_NO_SHRINK", None)

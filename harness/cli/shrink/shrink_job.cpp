@@ -12,6 +12,8 @@
 #include "harness/core/errors.hpp"
 #include "harness/core/tools/counted.hpp"
 #include "harness/core/tools/standard_output.hpp"
+#include "harness/failures/failure_signs.hpp"
+#include "harness/failures/run_failures.hpp"
 #include "harness/plan/environment_traits.hpp"
 #include "harness/plan/flag_values.hpp"
 #include "harness/planning/assembly.hpp"
@@ -86,7 +88,7 @@ class ShrinkJob {
     find_steps(drafts_of_run(failed_),
                plan().fail_fast ? with_earlier_findings(failed_.failure, failed_.report)
                                 : std::vector{failed_.failure},
-               time_.end_of_steps());
+               time_.end_of_steps(), stand_ins_for(failed_));
     return conclude(steps_ ? schedule_of_steps() : search_schedule(failed_));
   }
 
@@ -116,14 +118,13 @@ class ShrinkJob {
   }
 
   void find_steps(std::vector<Draft> drafts, std::vector<SameFailure> wanted,
-                  SteadyClock::time_point end) {
+                  SteadyClock::time_point end, std::vector<Draft> stand_ins = {}) {
     if (drafts.empty()) return;
     const bool are_calls = tests_api(plan());
     say(fmt::format("shrinking the {} of {}", are_calls ? "calls" : "steps", end_.recorded));
     LiveLine line;
     StepSearch search{std::move(drafts), std::move(wanted), runner_options(end),
-                      plan().start_seed.value_or(plan().seed)};
-
+                      plan().start_seed.value_or(plan().seed), std::move(stand_ins)};
     // A read fails its expectation as well if the write before it is left out.
     search.reduces = !is_of_expectation() && (plan().is_in_virtual_time() || are_calls);
     const FoundFailure seen = failed_.failure.find_in(failed_.report);
@@ -152,6 +153,7 @@ class ShrinkJob {
   ShrinkResult schedule_of_steps() {
     const DraftFailure& run = steps_->run;
     end_.failure = run.failure;
+    time_.expect_last_run(run.real_time);
     const ScheduledTest whole{.plan = run.plan, .random = true};
     if (is_of_expectation() || options_.is_of_search) return {{whole}};
     TestPlan plan = run.plan;
@@ -160,7 +162,7 @@ class ShrinkJob {
     ShrinkResult exact{
         {{plan, schedule_of(run.history, Aims::as_given)}, tests_api(plan) && steps_->is_minimal},
         plan.is_in_virtual_time() ? 1 : 3};
-    if (tests_api(plan) || has_seen_signal()) return exact;
+    if (tests_api(plan) || has_seen_signal() || !time_.has_time_for_schedule()) return exact;
     time_.begin_after_steps();
     const ScratchFolder folder("shrink");
     Runner runner({.end = time_.end_of_search()});
@@ -306,13 +308,19 @@ class ShrinkJob {
   void note_in_runs(const StoredRun& last) const {
     const FailureName& seen = end_.seen.name;
     const ShrinkEnd::Test& test = end_.test;
-    const ShortTest made{last.run.path(),
-                         test.scenario.empty() ? test.file : test.scenario,
-                         finding_name(seen.check, seen.kind, seen.identity),
-                         steps_ ? steps_->cause : "",
-                         steps_ ? steps_->run.plan.scenario.text() : "",
-                         test.rate};
+    ShortTest made{last.run.path(),
+                   test.scenario.empty() ? test.file : test.scenario,
+                   finding_name(seen.check, seen.kind, seen.identity),
+                   steps_ ? steps_->cause : "",
+                   steps_ ? steps_->run.plan.scenario.text() : "",
+                   test.rate};
+    for (const FailureSign& sign : signs_of(failures_of(plan(), last.judgement.report))) {
+      const RunFailure& its = sign.failure;
+      if (!made.cause.empty())
+        made.findings.push_back(finding_name(its.check, its.kind, its.identity));
+    }
     store_short_test(last.run, made);
+    made.is_stand_in = steps_ && steps_->is_stand_in;
     const std::optional<ShortTest> earlier = stored_short_test(failed_.recorded.run.path());
     if (!earlier || made.rate.runs_to_rule_out() || !earlier->rate.runs_to_rule_out())
       store_short_test(failed_.recorded.run, made);

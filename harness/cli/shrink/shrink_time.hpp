@@ -20,10 +20,15 @@ class ShrinkTime {
   Duration spent() const { return (SteadyClock::now() - begin_) / std::chrono::nanoseconds(1); }
   SteadyClock::time_point end_of_steps() const { return at(limit_ / 100 * 90); }
 
+  // A run from the start is slower than one from a checkpoint, and the last one must not be cut.
+  void expect_last_run(Duration time) { last_run_ = 3 * time; }
+  bool has_time_for_schedule() const { return spent() + 2 * last_run_ < limit_; }
+
   // The user has a test by now, and should not wait much longer for its schedule.
   void begin_after_steps() {
     constexpr Duration kMinTime = 20 * kSecond;
-    after_steps_ = std::min(limit_ / 100 * 97, spent() + std::max(kMinTime, spent() / 2));
+    after_steps_ = std::min(
+        {limit_ / 100 * 97, limit_ - last_run_ / 2, spent() + std::max(kMinTime, spent() / 2)});
   }
   // Returns when the search for a schedule ends. The rest is for the last run, which begins at the
   // start, and for the regression test.
@@ -35,7 +40,9 @@ class ShrinkTime {
     return at(std::max(for_search(), after_steps_ > 0 ? 0 : grace_));
   }
 
-  SteadyClock::time_point end_of_last_run() const { return at(std::max(limit_, spent() + grace_)); }
+  SteadyClock::time_point end_of_last_run() const {
+    return at(std::max(limit_, spent() + std::max(grace_, last_run_)));
+  }
   SteadyClock::time_point end_of_retelling() const { return at(limit_ - (limit_ - spent()) / 5); }
   SteadyClock::time_point end() const { return at(limit_); }
 
@@ -47,6 +54,7 @@ class ShrinkTime {
   const Duration limit_;
   const Duration grace_;
   const SteadyClock::time_point begin_ = SteadyClock::now();
+  Duration last_run_ = 0;
   Duration after_steps_ = 0;  // the end of the search for a schedule, if there is a short test
 };
 

@@ -156,6 +156,7 @@ Task<Player::Outcome> Player::await_election(NodeId node, Time deadline) {
   messages_.close(orders, false);
   Outcome outcome{true, node_name(node) + " leads"};
   if (!has_won) outcome = {false, text_of_defeat(node, has_stood, stage_.now() - begin), true};
+  outcome.is_denied = has_stood;
   co_return outcome;
 }
 

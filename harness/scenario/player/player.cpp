@@ -173,7 +173,7 @@ Task<bool> Player::play_step(const Step& step) {
   if (load_ == nullptr) co_return true;
   if (is_lenient_ && !setup_.plan.failed_in.empty()) {
     std::string& why = skipped_.try_emplace(to_string(step), outcome.text).first->second;
-    if (outcome.has_happened) why.clear();
+    if (outcome.has_happened || outcome.is_denied) why.clear();
   }
   if (is_lenient_ && !outcome.has_happened && !has_missed_ && !outcome.is_unmet &&
       step.get("expect") != Value("ok")) {

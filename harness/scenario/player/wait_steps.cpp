@@ -51,6 +51,8 @@ Task<Player::Outcome> Player::await(const Step& step, const Roles& roles, Time b
     if (what == "new-leader" && former_)
       wait.other = LeaderMark{node_name(former_->node), former_->term}.value();
     outcome = co_await await_state(step, wait, patience);
+    const auto is_up = [this](NodeId node) { return candidates().contains(node); };
+    outcome.is_denied = !cast_.has_majority() || std::ranges::none_of(wait.nodes, is_up);
     if (what == "new-leader") former_ = cast_.leader();
   }
   co_return outcome;

@@ -259,6 +259,12 @@ void CampaignRunner::keep(const FinishedTrial& finished, RunRecord record) {
     fs::create_directories(kept, ignored);
     (void)replace_file(kept / kOutputFile, outcome.output);
   }
+  if (record.verdict == Verdict::invalid && !outcome.directory.empty()) {
+    // The search has picked this run from all that it made, so its test hardly fails less often.
+    const auto runs = static_cast<int>((records_.size() + 1) * campaign_.shard.count);
+    if (const auto run = RunDirectory::open("", outcome.directory))
+      store_failure_rate(*run, {1, runs});
+  }
   if (!kept.empty()) record.kept = kept.lexically_relative(setup_.directory).string();
   if (kept.empty()) remove_directory(root_of(record.number));
   if (outcome.is_overdue && record.verdict == Verdict::unknown) {

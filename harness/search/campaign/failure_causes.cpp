@@ -51,27 +51,45 @@ bool is_shrunk(const RunRecord& record, const RunFailure& failure) {
   return record.short_test && record.short_test->finding == name_of_finding(failure);
 }
 
+// Returns what shows that a group has the same bug as another one: the cause of its short test, the
+// findings that a short test has at once, and the known bug that all of its runs fit.
+std::set<std::string> links_of(const SignGroup& group, const std::vector<RunRecord>& records) {
+  std::set<std::string> links;
+  std::set<std::set<std::string>> bugs;
+  for (const RunsWithSign* sign : group) {
+    if (!sign->failure().kind.empty()) links.insert(name_of_finding(sign->failure()));
+    for (const auto& [run, failure] : sign->runs) {
+      bugs.insert(known_bugs_of(run, group));
+      if (!is_shrunk(records[run], failure)) continue;
+      const ShortTest& test = *records[run].short_test;
+      if (!test.cause.empty()) links.insert("cause " + test.cause);
+      links.insert(test.findings.begin(), test.findings.end());
+    }
+  }
+  if (bugs.size() == 1 && bugs.begin()->size() == 1) links.insert("bug " + *bugs.begin()->begin());
+  return links;
+}
+
 // Two crashes or assertions stay apart, since the programs' own words tell them apart.
-std::vector<SignGroup> joined_by_short_cause(const std::vector<SignGroup>& groups,
-                                             const std::vector<RunRecord>& records) {
-  std::vector<SignGroup> joined;
-  std::map<std::string, std::size_t> positions;  // in `joined`, by short cause
+std::vector<SignGroup> joined_by_links(const std::vector<SignGroup>& groups,
+                                       const std::vector<RunRecord>& records) {
   const auto has_cause = [](const SignGroup& group) {
     return std::ranges::any_of(group, &RunsWithSign::is_cause);
   };
+  std::vector<SignGroup> joined;
+  std::vector<std::set<std::string>> links;  // of each one in `joined`
   for (const SignGroup& group : groups) {
-    std::string cause;
-    for (const RunsWithSign* sign : group) {
-      for (const auto& [run, failure] : sign->runs) {
-        if (cause.empty() && is_shrunk(records[run], failure))
-          cause = records[run].short_test->cause;
-      }
-    }
-    const auto [known, is_new] = positions.emplace(cause, joined.size());
-    if (is_new || cause.empty() || (has_cause(group) && has_cause(joined[known->second]))) {
-      joined.push_back(group);
-    } else {
-      joined[known->second].insert(joined[known->second].end(), group.begin(), group.end());
+    joined.push_back(group);
+    links.push_back(links_of(group, records));
+    for (std::size_t later = joined.size() - 1, i = later; i-- > 0;) {
+      const auto is_shared = [&](const std::string& link) { return links[i].contains(link); };
+      if (std::ranges::none_of(links[later], is_shared) ||
+          (has_cause(joined[i]) && has_cause(joined[later])))
+        continue;
+      joined[i].insert(joined[i].end(), joined[later].begin(), joined[later].end());
+      links[i].merge(links[later]);
+      joined.erase(joined.begin() + static_cast<std::ptrdiff_t>(later));
+      links.erase(links.begin() + static_cast<std::ptrdiff_t>(std::exchange(later, i)));
     }
   }
   return joined;
@@ -149,7 +167,7 @@ std::vector<FailureCause> causes_of(const Campaign& campaign,
   if (signs.empty()) return {};
   const TraitCounts traits(campaign, records);
   std::vector<FailureCause> causes;
-  for (const SignGroup& group : joined_by_short_cause(groups_of(signs), records))
+  for (const SignGroup& group : joined_by_links(groups_of(signs), records))
     causes.push_back(cause_of(campaign, records, group, traits));
   std::ranges::stable_sort(causes, [](const FailureCause& a, const FailureCause& b) {
     return std::tuple(b.verdict, b.runs, a.first.number) <

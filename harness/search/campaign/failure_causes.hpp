@@ -1,8 +1,9 @@
 // FailureCauses: the failures of a campaign in groups, each of which should be one bug. Runs with
 // the same sign (failure_signs.hpp) are one group, and so are doubts of one kind. Signs of
 // different checks are joined if they mostly come together, and so are the anomalies of
-// transactions in one combination, and groups whose short tests have the same cause. Plain values
-// and pure functions.
+// transactions in one combination. Groups are joined if their short tests have the same cause, if
+// one short test has the findings of both, or if all their runs fit one known bug. Plain values and
+// pure functions.
 #pragma once
 
 #include <cstddef>

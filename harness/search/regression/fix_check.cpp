@@ -48,7 +48,8 @@ std::optional<ScheduledTest> read_test_of(const std::filesystem::path& file, con
 FixCheck::FixCheck(const RecordedRun& recorded, const History& history, const Report& report)
     : test_{recorded.plan, recorded.schedule.value_or(Schedule()), !recorded.schedule},
       rate_(stored_failure_rate(recorded.run)) {
-  const std::optional<ShortTest> made = stored_short_test(recorded.run.path());
+  std::optional<ShortTest> made = stored_short_test(recorded.run.path());
+  if (made && made->is_stand_in) made.reset();
   const auto file = (made ? made->run : recorded.run.path()) / kRegressionFile;
   if (std::optional<ScheduledTest> test = read_test_of(file, recorded.plan)) {
     const auto rate = FailureRate::parse(test->plan.failed_in).value_or(FailureRate());
@@ -178,10 +179,10 @@ FixCheck::Answer FixCheck::answer() const {
   if (const std::string why = why_unplayable(); !why.empty())
     return not_known("the steps could no longer be played; " + why);
   if (!rate_.runs_to_rule_out()) {
-    return not_known(fmt::format(
-        "none of {} failed, but before the change {}. Shrink a failure before you fix it, to get a "
-        "test with a known rate",
-        runs, rate_.why_too_low()));
+    return not_known(
+        fmt::format("none of {} failed, but before the change {}. Before you fix a bug, let shrink "
+                    "finish, to get a test with a known rate",
+                    runs, rate_.why_too_low()));
   }
   if (valid_ < planned()) {
     return not_known(

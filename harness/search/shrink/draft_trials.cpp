@@ -47,8 +47,9 @@ std::optional<DraftFailure> DraftTrials::judge(FinishedTrial finished) {
   const TestPlan& plan = finished.trial.test.plan;
   const int turns = turns_of(plan, finished.outcome);
   for (const SameFailure& failure : wanted_) {
-    if (failure.is_in(report))
-      return DraftFailure{plan, failure, std::move(finished.outcome.history), turns};
+    if (!failure.is_in(report)) continue;
+    return DraftFailure{plan, failure, std::move(finished.outcome.history), turns,
+                        static_cast<Duration>(finished.outcome.wall_seconds * kSecond)};
   }
   for (const FoundFailure& other : wanted_.front().others_in(report))
     others_.add(other, finished.trial.test);

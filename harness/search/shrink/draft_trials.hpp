@@ -23,6 +23,9 @@ struct DraftFailure {
   // About so many turns of its loop were played. A run ends at most failures, but a few kinds show
   // only after its last turn.
   int turns = 1;
+  Duration real_time = 0;
+
+  Duration time_of_turn() const { return history.empty() ? 0 : history.back().time / turns; }
 };
 
 struct DraftTally {
@@ -44,7 +47,9 @@ class DraftTrials {
   // The runner must live until the next one is set. Runs that share a start are cheaper, but say
   // less about the next build of the program.
   void use(Runner& runner, std::optional<std::uint64_t> start_seed);
-  bool is_stopped() const { return runner_->is_stopped(); }
+  // No run begins while `holds` returns true.
+  void stop_if(std::function<bool()> holds) { should_stop_ = std::move(holds); }
+  bool is_stopped() const { return runner_->is_stopped() || (should_stop_ && should_stop_()); }
   int runs() const { return runs_; }
 
   // Plays the drafts with the numbers from `first` to below `end`, up to the first one that fails.
@@ -65,6 +70,7 @@ class DraftTrials {
   const std::vector<SameFailure> wanted_;
   OtherFailures& others_;
   const std::function<void()> on_run_;
+  std::function<bool()> should_stop_;
   Runner* runner_ = nullptr;
   std::optional<std::uint64_t> start_seed_;
   std::uint64_t next_seed_ = 1001;

@@ -1,7 +1,10 @@
 #include "harness/search/shrink/first_drafts.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <fstream>
+#include <map>
 #include <set>
 #include <sstream>
 #include <utility>
@@ -49,7 +52,9 @@ StepList played_steps(const FailedRun& run, const Scenario& scenario) {
     played.insert(number);
     if (seconds > to_seconds(failure) + to_seconds(kMillisecond)) break;
   }
-  if (played.empty()) return scenario.steps;
+  // The step during which a trap snaps has no line, and with another seed it may be a later one.
+  if (played.empty() || std::ranges::count(scenario.steps, "trap", &scenario::Step::verb) > 0)
+    return scenario.steps;
   StepList steps;
   for (std::size_t i = 0; i < std::min(*played.rbegin(), scenario.steps.size()); ++i) {
     const bool is_heal = verb_of(scenario.steps[i]).kind == scenario::Verb::Kind::heal;
@@ -69,7 +74,7 @@ class DraftList {
   }
 
   // A failure mostly needs only the last few rounds. Its cause may also lie long before it, as that
-  // of a lost write does. The first steps stay, since they may start the load or the holds.
+  // of a lost write does. The first steps stay if they start the load or the holds.
   void add_loops(Scenario scenario, const Fields& kept) {
     constexpr std::size_t kFirstSteps = 2;
     constexpr std::size_t kShortestEnd = 12;
@@ -78,9 +83,11 @@ class DraftList {
     std::optional<Draft> whole = Draft::of(plan_, kept, scenario);
     if (!whole || !can_loop(scenario.steps)) return;
     whole->turns = 1;
+    const std::vector<const scenario::Step*> all = all_steps(scenario.steps);
     const auto add_part = [&](std::size_t from, std::size_t to) {
-      all_.push_back(whole->with_steps(kept_steps(scenario.steps, [=](std::size_t position) {
-        return position < kFirstSteps || (from <= position && position < to);
+      all_.push_back(whole->with_steps(kept_steps(scenario.steps, [&](std::size_t position) {
+        return (position < kFirstSteps && all[position]->verb != "writes") ||
+               (from <= position && position < to);
       })));
     };
     const std::size_t size = whole->size();
@@ -139,25 +146,67 @@ class DraftList {
   }
 
   void add_catalogue(const History& history) {
-    std::set<std::string> faults;
-    for (const FaultPeriod& fault : fault_periods(history)) {
-      if (fault.kind != nullptr) faults.emplace(fault.kind->name);
+    const std::map<std::string, Time> faults = latest_faults(history, kNever);
+    for (const Shipped& shipped : catalogue(std::max(plan_.nodes, 3))) {
+      if (std::ranges::equal(shipped.draft.options.nemeses, faults, {}, {}, name_of))
+        add_forms(shipped.scenario, options_of_system());
     }
-    plan_.nodes = std::max(plan_.nodes, 3);
-    for (const scenario::ShippedFile& file : scenario::shipped_files()) {
-      if (!file.is_in_catalogue() || file.name.starts_with("api-")) continue;
-      Scenario shipped = require(scenario::read_scenario(file.text)).without_options();
-      shipped.steps = without_expectations(shipped.steps);
-      const std::optional<Draft> draft = Draft::of(plan_, options_of_system(), shipped);
-      if (draft && std::ranges::equal(draft->options.nemeses, faults) &&
-          missing_promise(shipped, draft->options).empty())
-        add_forms(shipped, options_of_system());
+  }
+
+  // Those come first whose kinds of faults have all struck shortly before the failure.
+  void add_stand_ins(const History& history, Time failure) {
+    const std::map<std::string, Time> faults = latest_faults(history, failure);
+    std::multimap<Time, Draft, std::greater<>> ranked;
+    for (Shipped& shipped : catalogue(3)) {
+      Time since = kNever;
+      for (const std::string& kind : shipped.draft.options.nemeses)
+        since = std::min(since, faults.contains(kind) ? faults.at(kind) : 0);
+      shipped.draft.scenario.about = fmt::format(
+          "Made of {} in the catalogue. It has the run's finding, but perhaps another cause",
+          shipped.name);
+      if (!destroys_data(shipped.scenario.steps)) ranked.emplace(since, shipped.draft);
     }
+    for (auto& [since, draft] : ranked) all_.push_back(std::move(draft));
   }
 
   std::vector<Draft> take() && { return std::move(all_); }
 
  private:
+  struct Shipped {
+    std::string name;
+    Scenario scenario;
+    Draft draft;
+  };
+
+  static const std::string& name_of(const std::pair<const std::string, Time>& fault) {
+    return fault.first;
+  }
+
+  // Returns when each kind of fault began for the last time before `end`.
+  static std::map<std::string, Time> latest_faults(const History& history, Time end) {
+    std::map<std::string, Time> faults;
+    for (const FaultPeriod& fault : fault_periods(history)) {
+      if (fault.kind != nullptr && fault.from <= end)
+        faults[std::string(fault.kind->name)] = fault.from;
+    }
+    return faults;
+  }
+
+  // Returns the scenarios that the target has promised to pass, without their expectations.
+  std::vector<Shipped> catalogue(int nodes) {
+    plan_.nodes = nodes;
+    std::vector<Shipped> all;
+    for (const scenario::ShippedFile& file : scenario::shipped_files()) {
+      if (!file.is_in_catalogue() || file.name.starts_with("api-")) continue;
+      Scenario shipped = require(scenario::read_scenario(file.text)).without_options();
+      shipped.steps = without_expectations(shipped.steps);
+      std::optional<Draft> draft = Draft::of(plan_, options_of_system(), shipped);
+      if (draft && missing_promise(shipped, draft->options).empty())
+        all.push_back({std::string(file.name), std::move(shipped), std::move(*draft)});
+    }
+    return all;
+  }
+
   static Fields options_of_system() {
     return flags_with(PlanOption::of_cluster | PlanOption::of_system);
   }
@@ -221,6 +270,14 @@ std::vector<Draft> drafts_of_run(const FailedRun& run) {
     std::erase_if(history, [end = time_of_failure(run)](const Op& op) { return op.time > end; });
     drafts.add_retellings(history, true);
   }
+  return std::move(drafts).take();
+}
+
+std::vector<Draft> stand_ins_for(const FailedRun& run) {
+  const TestPlan& plan = run.recorded.plan;
+  if (!plan.is_walk() || !plan.is_in_virtual_time() || tests_api(plan) || plan.nodes < 3) return {};
+  DraftList drafts(plan);
+  drafts.add_stand_ins(run.history, time_of_failure(run));
   return std::move(drafts).take();
 }
 

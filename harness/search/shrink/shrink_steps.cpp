@@ -2,48 +2,23 @@
 
 #include <algorithm>
 #include <array>
-#include <bit>
-#include <climits>
+#include <span>
 #include <utility>
 
-#include "harness/plan/environment_traits.hpp"
 #include "harness/planning/assembly.hpp"
 #include "harness/registry/api_targets.hpp"
-#include "harness/scenario/scenario_reader.hpp"
 #include "harness/search/shrink/call_edits.hpp"
+#include "harness/search/shrink/draft_choice.hpp"
 #include "harness/verdict/kinds.hpp"
 
 namespace faultline {
 namespace {
 
-constexpr int kTurns = 8;              // of a short candidate, at first
-constexpr int kStepsOfRun = 160;       // A long candidate gets fewer turns, to play about these.
-constexpr int kMaxEffort = 8;          // the largest factor for both, if nothing fails otherwise
+constexpr int kStepsOfRun = 160;  // A long candidate gets fewer than kTurns, to play about these.
+constexpr int kMaxEffort = 8;  // the largest factor for turns and steps, if nothing fails otherwise
 constexpr std::size_t kShort = 6;      // the size up to which a draft gets no extra effort
 constexpr std::size_t kMaxParts = 16;  // see drop_parts()
-
-// The evidence that a candidate fails reliably. A shorter candidate needs at least as much.
-enum class Trust : std::uint8_t {
-  none,
-  likely,  // It has failed early in its loop, or once more with another seed.
-  sure     // It has no loop, and has failed with every seed so far.
-};
-
-struct Candidate {
-  Draft draft;
-  DraftFailure run;
-  Trust trust = Trust::none;
-};
-
-struct MeasuredDraft {
-  const Candidate* candidate = nullptr;
-  DraftTally tally = {};
-
-  double share() const { return tally.rate.failed / (tally.rate.tried + 1.0); }
-  bool is_reliable() const {
-    return tally.rate.failed > 0 && 10 * tally.missed <= tally.rate.tried;
-  }
-};
+constexpr std::size_t kMaxNear = 24;   // A longer draft may not get short in time.
 
 class StepShrinker {
  public:
@@ -53,32 +28,47 @@ class StepShrinker {
         }) {}
 
   StepResult shrink() {
-    with_runner(50, search_.start_seed, [this] { find_beginning(); });
-    if (chain_.empty()) return {std::nullopt, trials_.runs()};
     bool is_minimal = false;
     with_runner(75, search_.start_seed, [&] {
-      if (search_.reduces) reduce();
+      const bool has_stand_ins = !search_.stand_ins.empty();
+      trials_.stop_if([&] {
+        if (chain_.empty()) return is_past(has_stand_ins ? 30 : 50);
+        return has_stand_ins && best().size() > kMaxNear && is_past(40);
+      });
+      find_beginning(search_.drafts);
+      if (!chain_.empty() && search_.reduces) reduce();
+      const bool is_stuck = chain_.empty() || trials_.is_stopped();
+      trials_.stop_if({});
+      if (is_stuck && has_stand_ins && (chain_.empty() || best().size() > kMaxNear))
+        turn_to_stand_ins();
       is_minimal = search_.reduces && !trials_.is_stopped();
     });
+    if (chain_.empty()) return {std::nullopt, trials_.runs()};
     MeasuredDraft result{&chain_.back()};
-    with_runner(100, std::nullopt, [&] { result = choose(); });
+    with_runner(100, std::nullopt,
+                [&] { result = choose_draft(chain_, trials_, search_.reduces); });
     if (result.candidate == nullptr) return {std::nullopt, trials_.runs()};
     is_minimal &= result.candidate->draft.size() == best().size();
+    const std::string cause = is_minimal && !is_stand_in_ ? cause_of(result.candidate->draft) : "";
     return {ShrunkSteps{result.tally.shortest.value_or(result.candidate->run), result.tally.rate,
-                        is_minimal ? cause_of(result.candidate->draft) : "", is_minimal},
+                        cause, is_minimal, is_stand_in_},
             trials_.runs()};
   }
 
  private:
   const Draft& best() const { return chain_.back().draft; }
   Trust trust() const { return chain_.back().trust; }
-  EnvironmentTraits traits() const { return traits_of(search_.drafts.front().options.environment); }
+
+  std::chrono::steady_clock::time_point after(int percent) const {
+    return begin_ + (*search_.runner.end - begin_) / 100 * percent;
+  }
+  bool is_past(int percent) const { return std::chrono::steady_clock::now() > after(percent); }
 
   // The work ends when that share of the whole time has passed.
   void with_runner(int percent, std::optional<std::uint64_t> start,
                    const std::function<void()>& work) {
     RunnerOptions options = search_.runner;
-    options.end = begin_ + (*options.end - begin_) / 100 * percent;
+    options.end = after(percent);
     if (!start) options.checkpoint_bytes = 0;
     Runner runner(options);
     trials_.use(runner, start);
@@ -125,13 +115,13 @@ class StepShrinker {
     return tally.rate.failed > 0 ? Trust::likely : Trust::none;
   }
 
-  void find_beginning() {
-    const auto draft_at = [this](std::size_t i) { return search_.drafts[i]; };
-    const int most = search_.drafts.front().options.is_in_virtual_time() ? kMaxEffort / 2 : 2;
-    for (; chain_.empty() && effort_ <= most && !trials_.is_stopped(); effort_ *= 2) {
-      for (std::size_t next = 0; next < search_.drafts.size();) {
+  void find_beginning(const std::vector<Draft>& drafts) {
+    const auto draft_at = [&drafts](std::size_t i) { return drafts[i]; };
+    const int most = drafts.front().options.is_in_virtual_time() ? kMaxEffort / 2 : 2;
+    for (effort_ = 1; effort_ <= most && !trials_.is_stopped(); effort_ *= 2) {
+      for (std::size_t next = 0; next < drafts.size();) {
         std::optional<Candidate> found =
-            next_failing(next, search_.drafts.size(), static_cast<std::size_t>(effort_), draft_at);
+            next_failing(next, drafts.size(), static_cast<std::size_t>(effort_), draft_at);
         if (found && (chain_.empty() || found->trust > trust())) chain_ = {std::move(*found)};
         if (found && (trust() > Trust::none || best().turns > 0)) return;
       }
@@ -139,12 +129,22 @@ class StepShrinker {
     }
   }
 
+  void turn_to_stand_ins() {
+    std::vector<Candidate> own = std::exchange(chain_, {});
+    find_beginning(search_.stand_ins);
+    effort_ = 1;
+    is_stand_in_ = !chain_.empty();
+    if (!is_stand_in_) chain_ = std::move(own);
+    if (!chain_.empty()) reduce();
+  }
+
   // Takes the first of these drafts that counts, and returns its number, or `end` if none does.
   std::size_t accept_first(std::size_t next, std::size_t end,
                            const std::function<std::optional<Draft>(std::size_t)>& draft_at) {
     while (auto found = next_failing(next, end, static_cast<std::size_t>(effort_), draft_at)) {
-      if (found->trust < trust()) continue;
-
+      // Without a wait, the next step may wait for a whole minute in each turn.
+      const Duration longest = 2 * chain_.back().run.time_of_turn() + 10 * kSecond;
+      if (found->trust < trust() || found->run.time_of_turn() > longest) continue;
       chain_.push_back(std::move(*found));
       return next - 1;
     }
@@ -170,6 +170,13 @@ class StepShrinker {
     }
   }
 
+  std::optional<Draft> without_kinds(std::span<const std::string> kinds) const {
+    const std::vector<const scenario::Step*> all = all_steps(best().scenario.steps);
+    return keeping([&](std::size_t position) {
+      return std::ranges::count(kinds, kind_of_step(*all[position])) == 0;
+    });
+  }
+
   // A failure mostly needs few kinds of calls, which lie all over the run.
   void drop_kinds_of_calls() {
     std::vector<std::string> kinds;
@@ -179,16 +186,21 @@ class StepShrinker {
     }
     for (std::size_t size = kinds.size() / 2; size > 0; size /= 2) {
       const auto without_part = [&](std::size_t part) {
-        const std::vector<const scenario::Step*> all = all_steps(best().scenario.steps);
-        return keeping([&](std::size_t position) {
-          const auto kind = std::ranges::find(kinds, kind_of_step(*all[position]));
-          return kind == kinds.end() ||
-                 static_cast<std::size_t>(kind - kinds.begin()) / size != part;
-        });
+        const auto rest = std::span(kinds).subspan(part * size);
+        return without_kinds(rest.first(std::min(size, rest.size())));
       };
       const std::size_t parts = (kinds.size() + size - 1) / size;
       for (std::size_t at = 0; at < parts; ++at) at = accept_first(at, parts, without_part);
     }
+  }
+
+  // The loads, reads and pauses of a walk lie between the steps that matter, so no part is free of
+  // those.
+  void drop_frequent_kinds() {
+    if (best().size() <= kMaxParts) return;
+    const std::vector<std::string> kinds = frequent_kinds(best().scenario.steps);
+    const auto without = [&](std::size_t i) { return without_kinds({&kinds[i], 1}); };
+    for (std::size_t at = 0; at < kinds.size(); ++at) at = accept_first(at, kinds.size(), without);
   }
 
   // Leaves out ever smaller parts. Many tries with small parts of a long draft would gain little,
@@ -231,6 +243,7 @@ class StepShrinker {
   // Fewer clients and nodes make each later run cheaper, but fewer steps gain more.
   void reduce() {
     drop_beginning();
+    drop_frequent_kinds();
     drop_kinds_of_calls();
     drop_steps();
     take_edits([this] { return with_fewer_references(best(), chain_.back().run.history); });
@@ -246,107 +259,12 @@ class StepShrinker {
     take_edits([this] { return with_one_option_less(best()); });
   }
 
-  // A step that never happens would make the test unknown once the bug is fixed.
-  Draft settled(Draft draft, int turns) {
-    draft.turns = std::min(turns, kTurns / 2);
-    draft.scenario.is_lenient |= turns > 1;
-    draft.scenario.steps = with_optional_steps(draft.scenario.steps, trials_.unplayed_steps(draft));
-    draft.turns = turns;
-    return draft;
-  }
-
-  // It gives up after more than `max_missed` runs without the failure.
-  DraftTally measure(const Draft& draft, int max_missed = INT_MAX) {
-    const bool is_real = !draft.options.is_in_virtual_time();
-    const int usual = is_real ? 4 : draft.turns > 1 ? 10 : 12;
-    const int most = is_real ? 6 : draft.turns > 1 ? 20 : traits().runs_programs ? 40 : 200;
-    return trials_.measure(draft, most, [=](const DraftTally& tally) {
-      return tally.missed <= max_missed && (tally.rate.tried < usual || tally.rate.failed < 4);
-    });
-  }
-
-  // A run that ends at its failure costs no more with many turns, and is the same run with any
-  // number that reaches its failure. So the loop then gets four times the turns that any run has
-  // needed, since an edit of the program may make the bug rarer. Other runs cost all of their
-  // turns.
-  DraftTally measure_loop(const Candidate& candidate) {
-    constexpr int kMaxSteps = 2000;
-    const int most = std::max(2, kMaxSteps / static_cast<int>(candidate.draft.size() + 2));
-    const bool ends_early = stop_reason(candidate.run.history) == kViolation;
-    Draft draft = settled(candidate.draft, std::min((ends_early ? 8 : 2) * kTurns, most));
-    DraftTally tally = measure(draft, ends_early ? INT_MAX : 1);
-    if (!ends_early && tally.missed > 1 && candidate.draft.turns > 0) {
-      draft.turns = std::min(4 * draft.turns, most);
-      if (DraftTally more = measure(draft); more.rate.failed >= tally.rate.failed)
-        tally = std::move(more);
-    }
-    if (!tally.shortest || stop_reason(tally.shortest->history) != kViolation) return tally;
-    TestPlan& plan = tally.shortest->plan;
-    const int needed = tally.missed > 0 ? draft.turns : std::max(tally.most_turns, kTurns / 2);
-    draft.turns =
-        std::min(4 * static_cast<int>(std::bit_ceil(static_cast<unsigned>(needed))), most);
-    plan = draft.plan(plan.seed).value_or(plan);
-    return tally;
-  }
-
-  // A test without a loop is easier to read, if it fails every time. The form in which the
-  // candidate has failed is measured first, since time may run out.
-  DraftTally with_best_turns(const Candidate& candidate, bool may_go_back) {
-    const Draft& draft = candidate.draft;
-    if (!can_loop(draft.scenario.steps) || !search_.reduces)
-      return measure(settled(draft, draft.turns));
-    if (draft.turns > 0) {
-      DraftTally looped = measure_loop(candidate);
-      if (looped.missed > 0) return looped;
-      DraftTally plain = measure(settled(draft, 1), 0);
-      return plain.missed > 0 || trials_.is_stopped() ? looped : plain;
-    }
-    DraftTally plain = measure(settled(draft, 0), may_go_back ? 0 : 2);
-    if (plain.missed == 0 || may_go_back) return plain;
-    DraftTally looped = measure_loop(candidate);
-    const bool is_better =
-        looped.rate.failed * plain.rate.tried > plain.rate.failed * looped.rate.tried;
-    if (is_better) return looped;
-    return plain.missed > 2 && !trials_.is_stopped() ? measure(settled(draft, 0)) : plain;
-  }
-
-  // The bugs of a built-in target can be switched off, to see that the test passes without them.
-  bool holds_without_bugs(const DraftTally& tally) {
-    if (!tally.shortest || tally.shortest->plan.bugs.empty()) return true;
-    Draft sound{tally.shortest->plan, options_of_scenario(),
-                *scenario::steps_of(tally.shortest->plan)};
-    sound.given.insert({"--swarm", "--failed-in"});
-    sound.options.bugs.clear();
-    sound.options.failed_in = kSureFailure;
-    const auto has_passed = [](const DraftTally& all) { return all.passed == all.rate.tried; };
-    const int runs = tally.rate.runs_to_rule_out().value_or(1);
-    return trials_.measure(sound, runs, has_passed).passed == runs;
-  }
-
-  // Each accepted candidate may have been lucky, so this goes back if the rate has dropped.
-  MeasuredDraft choose() {
-    constexpr std::size_t kMaxReadable = 17;
-    MeasuredDraft result;
-    for (std::size_t back = 1; back < 3 * chain_.size() && !result.is_reliable(); back *= 3) {
-      const Candidate& candidate = chain_[chain_.size() - std::min(back, chain_.size())];
-      if (result.tally.rate.failed > 0 &&
-          candidate.draft.size() > std::max(kMaxReadable, best().size()))
-        break;
-      MeasuredDraft measured{
-          &candidate,
-          with_best_turns(candidate, candidate.trust == Trust::sure && back < chain_.size())};
-      const bool is_better = result.candidate == nullptr || measured.share() > result.share();
-      if (is_better && holds_without_bugs(measured.tally)) result = std::move(measured);
-      if (trials_.is_stopped()) break;
-    }
-    return result;
-  }
-
   const StepSearch& search_;
   const std::chrono::steady_clock::time_point begin_ = std::chrono::steady_clock::now();
   DraftTrials trials_;
   std::vector<Candidate> chain_;  // the accepted candidates, the best one last
   int effort_ = 1;
+  bool is_stand_in_ = false;
 };
 
 }  // namespace

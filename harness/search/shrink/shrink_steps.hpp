@@ -21,6 +21,8 @@ struct StepSearch {
   std::vector<SameFailure> wanted;               // see DraftTrials
   RunnerOptions runner;                          // Its `end` must be set.
   std::optional<std::uint64_t> start_seed = {};  // the start that the candidates share
+  // These are tried if half of the time is not enough to get near a short test.
+  std::vector<Draft> stand_ins = {};
   // Clients have seen the failure. Without a step that looks for it, it would show only in the last
   // checks of a run, where no loop makes it more likely.
   bool keeps_look = false;
@@ -34,6 +36,7 @@ struct ShrunkSteps {
   FailureRate rate;  // on seeds that had no part in the search
   std::string cause;
   bool is_minimal = false;  // The search has ended by itself.
+  bool is_stand_in = false;
 };
 
 struct StepResult {

@@ -176,11 +176,24 @@ StepList with_optional_steps(const StepList& steps, const std::vector<std::strin
 std::string kind_of_step(const Step& step) {
   std::string kind = step.verb;
   if (step.verb == "call") kind += " " + scenario::plain_text(step.get("value"));
-  if (step.verb == "await" && step.has("snapshot")) kind += " snapshot";
+  if (step.verb == "await" && !step.fields.empty()) kind += " " + step.fields.front().name;
   for (const char* field : {"kind", "function", "name", "at", "fault", "message"}) {
     if (is_fault(step) && step.has(field)) kind += " " + scenario::plain_text(step.get(field));
   }
   return kind;
+}
+
+std::vector<std::string> frequent_kinds(const StepList& steps) {
+  std::map<std::string, std::size_t> counts;
+  for (const Step* step : all_steps(steps)) {
+    if (is_function(*step) ? step->verb == "read" : !is_fault(*step)) ++counts[kind_of_step(*step)];
+  }
+  std::vector<std::string> kinds;
+  for (const auto& [kind, count] : counts) {
+    if (10 * count >= count_steps(steps)) kinds.push_back(kind);
+  }
+  std::ranges::stable_sort(kinds, std::greater(), [&](const auto& kind) { return counts[kind]; });
+  return kinds;
 }
 
 }  // namespace faultline

@@ -43,5 +43,7 @@ StepList with_optional_steps(const StepList& steps, const std::vector<std::strin
 
 // Returns what the step does, whatever its nodes and numbers are: "kill", "call createBox".
 std::string kind_of_step(const scenario::Step& step);
+// Returns the kinds that each make up a tenth of the steps or more, and are no faults or calls.
+std::vector<std::string> frequent_kinds(const StepList& steps);
 
 }  // namespace faultline

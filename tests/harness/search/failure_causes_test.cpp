@@ -76,6 +76,43 @@ TEST(CausesOf, FailuresWithOneShortCauseAreOneGroupUnlessBothAreCrashes) {
   EXPECT_EQ(groups("node-crashed", "kill"), 2U);
 }
 
+std::vector<RunRecord> runs_with_fields(const std::vector<std::string>& fields) {
+  std::vector<RunRecord> records;
+  records.reserve(fields.size());
+  for (const std::string& field : fields) {
+    records.push_back({.number = records.size(),
+                       .verdict = Verdict::invalid,
+                       .failures = {{{"api", "different-answers", field, "why", field, ""}}}});
+  }
+  return records;
+}
+
+TEST(CausesOf, TheFindingsOfOneShortTestAreOneGroup) {
+  Campaign campaign;
+  campaign.cells = {{"kv api", "test"}};
+  std::vector<RunRecord> records = runs_with_fields({"a", "b", "c", "d"});
+  const std::string prefix = "api: different-answers: ";
+  records[3].short_test = ShortTest{"", "", prefix + "d", "kill", "", {}};
+  records[3].short_test->findings = {prefix + "a", prefix + "c"};
+  const std::vector<FailureCause> causes = causes_of(campaign, records);
+  ASSERT_EQ(causes.size(), 2U);
+  EXPECT_EQ(causes[0].runs, 3U);
+  EXPECT_EQ(causes[1].line, "b");
+}
+
+TEST(CausesOf, GroupsAreJoinedOnlyIfAllTheirRunsFitOneKnownBug) {
+  Campaign campaign;
+  campaign.cells = {{"kv api", "test"}};
+  std::vector<RunRecord> records = runs_with_fields({"a", "b", "c", "c", "d", "e"});
+  for (const std::size_t run : {0UL, 1UL, 2UL}) records[run].failures.all[0].known_bugs = {"#1"};
+  records[4].failures.all[0].known_bugs = {"#1", "#2"};
+  records[5].failures.all[0].known_bugs = {"#2"};
+  const std::vector<FailureCause> causes = causes_of(campaign, records);
+  ASSERT_EQ(causes.size(), 4U);
+  EXPECT_EQ(causes[0].also, std::vector<std::string>{"b"});
+  EXPECT_EQ(causes[1].line, "c");
+}
+
 TEST(CausesOf, AnomaliesOfTransactionsInOneCombinationAreOneCause) {
   Campaign campaign;
   campaign.cells = {{"a append", "test"}, {"b append", "test"}};

@@ -32,20 +32,29 @@ TrialOutcome play(const TestPlan& plan, std::uint32_t percent) {
   return outcome;
 }
 
+Draft draft_of(const std::string& text) {
+  Draft draft = Draft::of({}, {"--nodes"}, require(scenario::read_scenario(text))).value();
+  draft.turns = 1;
+  return draft;
+}
+
+std::optional<ShrunkSteps> shrunk(const Draft& draft, std::uint32_t percent,
+                                  std::vector<Draft> stand_ins = {}) {
+  const RunnerOptions runner{
+      .end = std::chrono::steady_clock::now() + std::chrono::hours(1),
+      .run = [=](const Trial& trial, const auto&) { return play(trial.test.plan, percent); }};
+  OtherFailures others;
+  return shrink_steps({{draft}, {{{"check", "lost"}}}, runner, {}, std::move(stand_ins)}, others)
+      .found;
+}
+
 std::optional<ShrunkSteps> shrunk(std::uint32_t percent) {
   std::string text = "lenient: true\nsteps:\n";
   for (int i = 0; i < 12; ++i) {
     text += "- isolate: any\n- await: 10ms\n- heal\n";
     text += i == 3 ? "- pause: leader\n" : i == 9 ? "- kill: follower\n" : "";
   }
-  TestPlan plan;
-  Draft draft = Draft::of(plan, {"--nodes"}, require(scenario::read_scenario(text))).value();
-  draft.turns = 1;
-  const RunnerOptions runner{
-      .end = std::chrono::steady_clock::now() + std::chrono::hours(1),
-      .run = [=](const Trial& trial, const auto&) { return play(trial.test.plan, percent); }};
-  OtherFailures others;
-  return shrink_steps({{draft}, {{{"check", "lost"}}}, runner}, others).found;
+  return shrunk(draft_of(text), percent);
 }
 
 TEST(StepShrinking, ASureFailureNeedsNoLoopAndNoMoreNodes) {
@@ -67,6 +76,15 @@ TEST(StepShrinking, ARareFailureGetsALoopThatFailsWithNearlyEverySeed) {
       failed += play(plan, percent).verdict() == Verdict::invalid ? 1 : 0;
     EXPECT_GE(failed, 95) << percent << " %";
   }
+}
+
+TEST(StepShrinking, AStandInIsOnlyForStepsThatDoNotFailAndHasNoCause) {
+  const Draft passing = draft_of("lenient: true\nsteps:\n- pause: leader\n");
+  const Draft failing = draft_of("lenient: true\nsteps:\n- pause: leader\n- kill: follower\n");
+  EXPECT_FALSE(shrunk(failing, 100, {failing}).value().is_stand_in);
+  const ShrunkSteps found = shrunk(passing, 100, {passing, failing}).value();
+  EXPECT_TRUE(found.is_stand_in);
+  EXPECT_EQ(found.cause, "");
 }
 
 TEST(StepShrinking, WithoutAFailureThereIsNoTest) {
