@@ -166,10 +166,10 @@ struct Looks {
   Counts counts;
   Symbol f;            // of the last one
   bool found = false;  // something, any of them
-  bool may_hold_zero = false;  // It was written, and so is a value like any other.
+  bool may_hold_zero = false;  // A client has written 0, so that is a value like any other.
 
   void add(const Op& op) {
-    may_hold_zero |= op.type == OpType::invoke && sets_zero(op);
+    may_hold_zero |= (op.type == OpType::ok || op.type == OpType::info) && sets_zero(op);
     if (op.f == kTransaction || (is_update(op.f) && !takes(op.f))) return;
     counts.add(op);
     f = op.f;

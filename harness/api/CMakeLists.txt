@@ -1,7 +1,6 @@
 add_subdirectory(grpc)
 add_subdirectory(openapi)
 
-find_package(ZLIB REQUIRED)
 faultline_library(faultline_inflated COLD SOURCES inflated.cpp LINK ZLIB::ZLIB)
 
 faultline_library(faultline_api COLD SOURCES

@@ -7,7 +7,7 @@
 namespace faultline {
 namespace {
 
-// Changes every part, and keeps its type, so that the model can still read it.
+// Changes every part, and keeps its type if it can, so that the model can still read it.
 Json falsified(Json json) {
   constexpr std::int64_t kFarOff = 1'000'003;
   if (json.is_structured() && !json.empty()) {
@@ -46,19 +46,22 @@ void AcceptedSteps::add(const Value& state, const Call& call) {
 }
 
 bool AcceptedSteps::are_accepted_even_if_wrong(OwnModel& model) const {
-  try {
-    for (const auto& [state, call] : steps_) {
-      for (const Call& wrong : with_wrong_results(call)) {
-        if (model.after(state, wrong).empty()) return false;
-      }
+  std::vector<std::pair<Value, Call>> questions;
+  for (const auto& [state, call] : steps_) {
+    for (Call& wrong : with_wrong_results(call)) questions.emplace_back(state, std::move(wrong));
+  }
+  for (const auto& step : steps_) {
+    for (const auto& other : steps_) questions.emplace_back(other.first, step.second);
+  }
+  constexpr int kMaxFailures = 8;
+  int failures = 0;
+  for (const auto& [state, call] : questions) {
+    try {
+      if (model.after(state, call).empty()) return false;
+    } catch (const ModelError&) {
+      if (++failures == kMaxFailures) break;
+      model.introduce();  // This starts it again.
     }
-    for (const auto& step : steps_) {
-      for (const auto& other : steps_) {
-        if (model.after(other.first, step.second).empty()) return false;
-      }
-    }
-  } catch (const ModelError&) {
-    return false;  // It does look at what it is asked.
   }
   return !steps_.empty();
 }

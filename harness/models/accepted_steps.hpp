@@ -14,7 +14,7 @@ class AcceptedSteps {
  public:
   void add(const Value& state, const Call& call);
   // Asks for each step with another result, and in the states of the other steps. Returns false if
-  // there is no step, or if the model refuses one or fails.
+  // there is no step, or if the model refuses one. Throws ModelError if it cannot start again.
   bool are_accepted_even_if_wrong(OwnModel& model) const;
 
  private:

@@ -73,7 +73,7 @@ HttpAnswer after_sending(const error_code& error) {
                     reason_of(error));
 }
 
-// The final answer follows such a one (RFC 9110, 15.2).
+// An interim answer comes before the final one (RFC 9110, 15.2).
 bool is_interim(unsigned status) {
   return status / 100 == 1 && status != 101;
 }

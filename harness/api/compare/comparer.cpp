@@ -48,7 +48,9 @@ Comparer::Comparer(const DriverSetup& setup, Environment& environment, Target& t
       versions_(environment.size(), memory) {}
 
 void Comparer::see(const Op& event) {
+  const std::int64_t faults = quiet_.faults();
   quiet_.see(event);
+  if (quiet_.faults() != faults) effects_.see_fault();
   versions_.see(event);
 }
 
@@ -98,7 +100,7 @@ Task<Op> Comparer::compare(Op op) {
   }
   if (!noise_) {
     noise_.emplace(setup_.api->noise, names_and_addresses(environment_));
-    readings_.emplace(*setup_.api, connections_, clock_, *noise_, versions_);
+    readings_.emplace(*setup_.api, connections_, clock_, *noise_, versions_, effects_);
   }
   outcome_ = {};
   occasion_ = "nodes";
@@ -173,15 +175,8 @@ Task<> Comparer::read(std::vector<NodeId> nodes, bool follows_fault) {
   constexpr Duration kTimeToLearn = 6 * kSecond;
   const Duration back_off = std::max<Duration>(0, quiet_.reconnected(clock_.now()) - clock_.now());
   const Duration patience = std::max({setup_.recovery_bound, setup_.api->settle, kTimeToLearn});
-  const auto shows_write = [this](const Request& request, const Reply& reply) {
-    return effects_.are_shown_by(request, reply, *noise_);
-  };
-  const Readings::Setup setup{std::move(nodes),
-                              std::max(setup_.timeout, setup_.recovery_bound / 2),
-                              back_off + patience,
-                              follows_fault,
-                              [this] { return is_spoiled(); },
-                              shows_write};
+  const Readings::Setup setup{std::move(nodes), std::max(setup_.timeout, setup_.recovery_bound / 2),
+                              back_off + patience, follows_fault, [this] { return is_spoiled(); }};
   co_await readings_->compare(setup, outcome_);
   if (!health_.is_whole)
     std::erase_if(outcome_.anomalies, [](const auto& one) { return one.kind == kUnansweredCall; });

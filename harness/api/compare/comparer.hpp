@@ -6,7 +6,6 @@
 #include <string>
 
 #include "harness/api/compare/cluster.hpp"
-#include "harness/api/compare/effects.hpp"
 #include "harness/api/compare/quiet.hpp"
 #include "harness/api/compare/read_choice.hpp"
 #include "harness/api/driver.hpp"

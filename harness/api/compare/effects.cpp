@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "harness/api/compare/readings.hpp"
 #include "harness/api/names.hpp"
 
 namespace faultline::api {
@@ -23,14 +24,11 @@ std::set<std::string> values_in(const Json& json) {
 }  // namespace
 
 void Effects::see(const Request& request, const Reply& reply) {
-  if (request.call->is_read) {
-    if (reply.is_answer()) first_answer(request, reply);
-    return;
-  }
+  if (request.call->is_read) return see_read(request, reply);
   if (reply.type() == OpType::fail) return;
-  ++writes_;
   if (sent_.size() < kMaxRemembered) sent_.merge(values_in(request.arguments));
   if (reply.kind != Reply::Kind::done) return;
+  ++writes_;
   ++successes_[request.call->name];
   for (const std::string& value : values_in(reply.body)) {
     if (answered_.contains(value)) {
@@ -48,11 +46,24 @@ bool Effects::was_written(const std::string& value) const {
          (call != answered_.end() && !call->second.empty() && successes_.at(call->second) > 1);
 }
 
-const Effects::FirstAnswer* Effects::first_answer(const Request& read, const Reply& reply) {
+void Effects::see_unused(const std::string& call, const Reply& reply) {
+  if (reply.is_answer()) unused_[call] = reply;
+}
+
+// Only later is it known which of the changes are noise, so this keeps the latest few.
+void Effects::see_read(const Request& read, const Reply& reply) {
+  constexpr std::size_t kMaxChanges = 8;
+  if (!reply.is_answer()) return;
+  if (latest_.size() == kMaxRemembered) latest_.clear();
   const std::string key = read.call->name + json_text(read.arguments);
-  if (first_answers_.size() < kMaxRemembered) first_answers_.try_emplace(key, reply, writes_);
-  const auto found = first_answers_.find(key);
-  return found == first_answers_.end() ? nullptr : &found->second;
+  const Answer now{reply, writes_};
+  const Answer earlier = std::exchange(latest_.try_emplace(key, now).first->second, now);
+  if (earlier.writes == writes_ ||
+      (earlier.reply.status == reply.status && earlier.reply.body == reply.body))
+    return;
+  auto& changes = changes_[read.call->name];
+  if (changes.size() == kMaxChanges) changes.erase(changes.begin());
+  changes.emplace_back(earlier.reply, reply);
 }
 
 bool Effects::has_written_value(const Json& data) const {
@@ -74,16 +85,17 @@ bool Effects::has_written_value(const Json& data) const {
 
 bool Effects::are_shown_by(const Request& read, const Reply& reply, Noise& noise) {
   const std::string& call = read.call->name;
-  const FirstAnswer* const first = first_answer(read, reply);
-  if (first != nullptr && first->writes < writes_ &&
-      !noise.differences(call, first->reply, reply).empty())
-    return true;
-  if (reply.kind != Reply::Kind::done || writes_ == 0) return false;
-  const Json data = noise.data_of(call, reply.body);
+  const auto differ = [&](const std::pair<Reply, Reply>& two) {
+    return !noise.differences(call, two.first, two.second).empty();
+  };
+  see_read(read, reply);
+  if (std::ranges::any_of(changes_[call], differ)) return true;
+  if (reply.kind != Reply::Kind::done) return false;
+  if (has_written_value(noise.data_of(call, reply.body))) return true;
   const bool has_reference =
       !read.drawn_arguments.is_null() && read.drawn_arguments != read.arguments;
-  return has_written_value(data) ||
-         (!data.is_null() && (has_reference || has_written_value(read.arguments)));
+  return (has_reference || has_written_value(read.arguments)) && unused_.contains(call) &&
+         differ({unused_.at(call), reply});
 }
 
 }  // namespace faultline::api

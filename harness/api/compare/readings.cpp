@@ -46,8 +46,13 @@ Anomaly unanswered(const Request& read, const auto& last, Duration waited) {
 }  // namespace
 
 Readings::Readings(const TestedApi& api, Connections& connections, Clock& clock, Noise& noise,
-                   Versions& versions)
-    : api_(api), connections_(connections), clock_(clock), noise_(noise), versions_(versions) {
+                   Versions& versions, Effects& effects)
+    : api_(api),
+      connections_(connections),
+      clock_(clock),
+      noise_(noise),
+      versions_(versions),
+      effects_(effects) {
   constexpr std::size_t kMaxUnused = 4;
   for (const Call& call : api.calls) {
     if (!call.is_read || call.may_wait || unused_.size() == kMaxUnused) continue;
@@ -113,6 +118,7 @@ Task<> Readings::ask_node(const Setup& setup, NodeId node) {
     if (!is_asked(setup, *read.call, node)) continue;
     const Seen seen = co_await send(setup, read, node);
     noise_.learn_from_unused(read.call->name, seen.reply);
+    effects_.see_unused(read.call->name, seen.reply);
     if (seen.reply.kind == Reply::Kind::silent) break;
   }
   std::set<std::string> hanging;
@@ -230,7 +236,7 @@ void Readings::decide_agreed(const Setup& setup, Reading& reading, bool did_diff
     // Two nodes could be a leader and its predecessor, which has not noticed that yet.
     reading.works_everywhere |= asked > 2 && !reading.earlier &&
                                 reading.latest.begin()->second.reply.kind == Reply::Kind::done;
-    return accept(setup, reading, outcome);
+    return accept(reading, outcome);
   }
   const bool insists = did_differ || served_by_all_.contains(call.name);
   const Duration patience = reading.works_everywhere ? kPatienceWithErrors * setup.patience
@@ -240,7 +246,7 @@ void Readings::decide_agreed(const Setup& setup, Reading& reading, bool did_diff
   const auto failing = std::ranges::find_if_not(reading.latest, is_answered);
   if (reading.works_everywhere && failing != reading.latest.end())
     outcome.anomalies.push_back(unanswered(reading.read, failing->second, waited));
-  accept(setup, reading, outcome);
+  accept(reading, outcome);
 }
 
 // Many systems answer arguments that they dislike with a server error. So an error matters only if
@@ -262,14 +268,15 @@ void Readings::decide_unanswered(const Setup& setup, Reading& reading, Duration 
   outcome.anomalies.push_back(unanswered(reading.read, reading.latest.begin()->second, waited));
 }
 
-void Readings::accept(const Setup& setup, Reading& reading, Outcome& outcome) {
+void Readings::accept(Reading& reading, Outcome& outcome) {
   const std::vector<const Seen*> all = witnesses(reading);
   const std::string& call = reading.read.call->name;
   std::set<NodeId> nodes;  // Redirects may have led to the same one.
   for (const Seen* const seen : all) nodes.insert(seen->node);
   const auto compared = std::ssize(nodes) - (reading.earlier && !expiring_.contains(call) ? 0 : 1);
   outcome.answers += compared;
-  outcome.has_data |= setup.shows_write(reading.read, all.front()->reply) && compared > 0;
+  outcome.has_data |=
+      effects_.are_shown_by(reading.read, all.front()->reply, noise_) && compared > 0;
   reading.is_open = false;
   // A mixed cluster may lack fields, so the last version is compared with an answer from before.
   if (!reading.earlier || !all.front()->origin.is_mixed()) reading.earlier = *all.front();

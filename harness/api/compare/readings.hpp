@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "harness/api/call_op.hpp"
+#include "harness/api/compare/effects.hpp"
 #include "harness/api/compare/noise.hpp"
 #include "harness/api/compare/outcome.hpp"
 #include "harness/api/compare/versions.hpp"
@@ -35,12 +36,11 @@ class Readings {
     // Without a fault, a change on which all nodes agree is taken for something that has expired.
     bool follows_fault = true;
     std::function<bool()> is_spoiled;  // If this gets true, the comparison ends without a result.
-    std::function<bool(const Request&, const Reply&)> shows_write;  // see Effects
   };
 
   // The references must outlive this object.
   Readings(const TestedApi& api, Connections& connections, Clock& clock, Noise& noise,
-           Versions& versions);
+           Versions& versions, Effects& effects);
 
   // Forgets all earlier answers.
   void begin(const std::vector<Request>& reads);
@@ -87,13 +87,14 @@ class Readings {
   void decide_unanswered(const Setup& setup, Reading& reading, Duration waited, Outcome& outcome);
   void decide_agreed(const Setup& setup, Reading& reading, bool did_differ, Duration waited,
                      Outcome& outcome);
-  void accept(const Setup& setup, Reading& reading, Outcome& outcome);
+  void accept(Reading& reading, Outcome& outcome);
 
   const TestedApi& api_;
   Connections& connections_;
   Clock& clock_;
   Noise& noise_;
   Versions& versions_;
+  Effects& effects_;
   std::vector<Request> unused_;  // These ask for things that were never written.
   std::vector<Reading> readings_;
   std::set<NodeId> serving_;           // These have answered in this comparison.

@@ -89,6 +89,8 @@ class ShrinkJob {
                plan().fail_fast ? with_earlier_findings(failed_.failure, failed_.report)
                                 : std::vector{failed_.failure},
                time_.end_of_steps(), stand_ins_for(failed_));
+    is_stand_in_ = steps_ && steps_->is_stand_in;
+    if (is_stand_in_ || !steps_ || !steps_->rate.runs_to_rule_out()) lower_stored_rate();
     return conclude(steps_ ? schedule_of_steps() : search_schedule(failed_));
   }
 
@@ -110,6 +112,13 @@ class ShrinkJob {
     const std::string usual = traits_of(plan().environment).emulates_kernel ? "4" : "20";
     return static_cast<int>(
         parse_whole("--attempts", options_.attempts.value_or(usual), 1, kMostAttempts));
+  }
+
+  // The run's own steps have hardly failed again, so it was luckier than it looked.
+  void lower_stored_rate() const {
+    FailureRate rate = stored_failure_rate(failed_.recorded.run);
+    rate.tried += end_.runs;
+    if (rate.failed > 0) store_failure_rate(failed_.recorded.run, rate);
   }
 
   void say(const std::string& line) const {
@@ -320,10 +329,12 @@ class ShrinkJob {
         made.findings.push_back(finding_name(its.check, its.kind, its.identity));
     }
     store_short_test(last.run, made);
-    made.is_stand_in = steps_ && steps_->is_stand_in;
+    made.is_stand_in = is_stand_in_;
+    const auto worth = [](const ShortTest& one) {
+      return one.rate.runs_to_rule_out() ? (one.is_stand_in ? 1 : 2) : 0;
+    };
     const std::optional<ShortTest> earlier = stored_short_test(failed_.recorded.run.path());
-    if (!earlier || made.rate.runs_to_rule_out() || !earlier->rate.runs_to_rule_out())
-      store_short_test(failed_.recorded.run, made);
+    if (!earlier || worth(made) >= worth(*earlier)) store_short_test(failed_.recorded.run, made);
   }
 
   // Stores the result and the regression test that comes of it, and prints what came of it all.
@@ -361,6 +372,7 @@ class ShrinkJob {
   const FailedRun failed_;
   OtherFailures others_;
   std::optional<ShrunkSteps> steps_;
+  bool is_stand_in_ = false;  // The schedule and the test were made of another scenario.
   Duration longest_run_ = 0;  // of a schedule
   ShrinkEnd end_;
 };

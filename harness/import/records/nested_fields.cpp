@@ -90,11 +90,13 @@ class Unfolding {
   bool step() {
     if (!std::ranges::any_of(map_.items, &Edn::is_map)) return false;
     if (lift_given()) return true;
-    // A user's model gets its values whole, and an operation with its own times is no event.
-    const auto is_call = [](std::string_view name, const Edn&) {
-      return time_name(name).role == TimeRole::call || name == name_of(Role::f);
+    // A user's model gets its values whole, unless the record is nothing but a variant of an event.
+    const auto is_of_operation = [this](std::string_view name, const Edn& value) {
+      return !value.is_map() &&
+             (time_name(name).role == TimeRole::call || given_.role_of(name) == Role::type ||
+              is_name_of_function(name, given_));
     };
-    if (given_.operations && field_where(map_, is_call)) return false;
+    if (given_.operations && field_where(map_, is_of_operation)) return false;
     for (std::size_t at = 0; at + 1 < map_.items.size(); at += 2) {
       if (!map_.items[at + 1].is_map()) continue;
       if (given_.operations

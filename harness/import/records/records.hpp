@@ -18,6 +18,8 @@ namespace faultline::formats {
 
 // Literal operations need no function. If no record has one, each gets this field and this name.
 inline constexpr std::string_view kOnlyFunction = "function_";
+inline constexpr std::string_view kNameOfOnlyFunction = "apply";
+
 // A given field whose name begins like this is added to each record, as a copy of the field that
 // the rest names. So one field can have two roles.
 inline constexpr std::string_view kCopyOf = "copy of ";
@@ -25,7 +27,6 @@ inline constexpr std::string_view kCopyOf = "copy of ";
 inline std::string_view original_name(std::string_view name) {
   return name.substr(name.starts_with(kCopyOf) ? kCopyOf.size() : 0);
 }
-inline constexpr std::string_view kNameOfOnlyFunction = "apply";
 
 class Records {
  public:

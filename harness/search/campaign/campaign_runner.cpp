@@ -260,8 +260,9 @@ void CampaignRunner::keep(const FinishedTrial& finished, RunRecord record) {
     (void)replace_file(kept / kOutputFile, outcome.output);
   }
   if (record.verdict == Verdict::invalid && !outcome.directory.empty()) {
-    // The search has picked this run from all that it made, so its test hardly fails less often.
-    const auto runs = static_cast<int>((records_.size() + 1) * campaign_.shard.count);
+    // Its test is taken to fail at least at the average rate of the runs that the search has begun.
+    const std::size_t begun = records_.size() + std::max<std::size_t>(runner_->jobs(), 1);
+    const auto runs = static_cast<int>(begun * campaign_.shard.count);
     if (const auto run = RunDirectory::open("", outcome.directory))
       store_failure_rate(*run, {1, runs});
   }

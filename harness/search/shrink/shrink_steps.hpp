@@ -21,7 +21,7 @@ struct StepSearch {
   std::vector<SameFailure> wanted;               // see DraftTrials
   RunnerOptions runner;                          // Its `end` must be set.
   std::optional<std::uint64_t> start_seed = {};  // the start that the candidates share
-  // These are tried if half of the time is not enough to get near a short test.
+  // These are tried if about a third of the time brings the drafts nowhere near a short test.
   std::vector<Draft> stand_ins = {};
   // Clients have seen the failure. Without a step that looks for it, it would show only in the last
   // checks of a run, where no loop makes it more likely.

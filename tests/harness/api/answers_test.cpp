@@ -2,7 +2,7 @@
 #include <gtest/gtest.h>
 
 #include "harness/api/answer_body.hpp"
-#include "harness/api/compare/effects.hpp"
+#include "harness/api/compare/readings.hpp"
 
 namespace faultline::api::answers_test {
 namespace {
@@ -63,6 +63,16 @@ TEST_F(EffectsOfWrites, ShowAsAChangeOnlyIfAWriteCameInBetween) {
   write("{}", done("null"));
   EXPECT_FALSE(are_shown_by(R"({"count": 0})"));
   EXPECT_TRUE(are_shown_by(R"({"count": 1})"));
+  effects.see_fault();
+  EXPECT_FALSE(are_shown_by(R"({"count": 1})")) << "it could be a term";
+}
+
+TEST_F(EffectsOfWrites, ShowIfAWrittenNameGetsAnotherAnswerThanAnUnusedOne) {
+  write(R"({"key": "k1"})", done("null"));
+  effects.see_unused("list", done(R"({"found": false})"));
+  const Request read{&listing, {{"key", "k1"}}};
+  EXPECT_FALSE(effects.are_shown_by(read, done(R"({"found": false})"), noise));
+  EXPECT_TRUE(effects.are_shown_by(read, done(R"({"found": true})"), noise));
 }
 
 }  // namespace
