@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <array>
+#include <cctype>
 #include <charconv>
 #include <cstdio>
 #include <sstream>
@@ -46,6 +47,42 @@ bool is_test_name(std::string_view path) {
   return path.ends_with("_test.go");
 }
 
+// Returns whether a function of Go, Rust, C or C++ begins on this line, in the usual layouts.
+bool begins_function(const std::string& line, const std::string& next) {
+  const std::size_t bracket = line.find('(');
+  if (bracket == std::string::npos || line.ends_with(';')) return false;
+  if (line.starts_with("func ")) return true;
+  const std::string head = " " + line.substr(0, bracket);
+  if (head.find_first_of("=/\"") != std::string::npos) return false;
+  if (head.find(" fn ") != std::string::npos) return true;
+  return std::isalpha(static_cast<unsigned char>(line[0])) != 0 &&
+         (line.ends_with('{') || next == "{");
+}
+
+// A linker drops the functions that nothing calls. Returns the changed ones as "main.go:16-18".
+std::vector<std::string> dropped_functions(const std::string& name, const std::string& source,
+                                           const FileCoverage& file,
+                                           const std::vector<std::uint32_t>& changed) {
+  std::vector<std::string> lines(1);  // So a line has its number as its index.
+  std::istringstream stream(source);
+  for (std::string line; std::getline(stream, line);)
+    lines.push_back(line.substr(0, line.find_last_not_of(" \t\r") + 1));
+  lines.emplace_back();
+  std::vector<std::string> dropped;
+  for (std::uint32_t first = 1, last = 1; first + 1 < lines.size(); first = ++last) {
+    if (!begins_function(lines[first], lines[first + 1])) continue;
+    const std::string end = lines[first].substr(0, lines[first].find_first_not_of(" \t")) + "}";
+    while (!lines[first].ends_with('}') && last + 2 < lines.size() && !lines[last].starts_with(end))
+      ++last;
+    const bool has_code = file.lines.lower_bound(first) != file.lines.upper_bound(last);
+    if (!has_code &&
+        std::ranges::lower_bound(changed, first) != std::ranges::upper_bound(changed, last))
+      dropped.push_back(first == last ? fmt::format("{}:{}", name, first)
+                                      : fmt::format("{}:{}-{}", name, first, last));
+  }
+  return dropped;
+}
+
 }  // namespace
 
 ChangedLines parse_diff(std::string_view diff) {
@@ -81,7 +118,8 @@ Result<ChangedLines> lines_changed_since(const std::string& ref,
   const Result<std::string> diff =
       ask_git(checkout,
               fmt::format("diff --unified=0 --no-color --no-ext-diff --no-textconv --find-renames "
-                          "--src-prefix=a/ --dst-prefix=b/ {} --",
+                          "--submodule=diff --ignore-submodules=untracked --src-prefix=a/ "
+                          "--dst-prefix=b/ {} --",
                           base ? shell_word(*base) : commit));
   if (!diff) return diff.error();
   return parse_diff(*diff);
@@ -102,6 +140,9 @@ TestedChange tested_change(const std::string& ref, const ChangedLines& changed,
       if (is_source_name(name) && !is_test_name(name)) tested.unmeasured.push_back(name);
       continue;
     }
+    const std::string source = read_source(checkout / name, file->second).value_or("");
+    for (std::string& place : dropped_functions(name, source, file->second, lines))
+      tested.unmeasured.push_back(std::move(place));
     for (const std::uint32_t line : lines) {
       const auto known = file->second.lines.find(line);
       if (known == file->second.lines.end()) continue;

@@ -27,7 +27,8 @@ struct TestedChange {
   std::string ref;
   Part lines = {};  // These are the changed lines that have code.
   ChangedLines unreached = {};
-  std::vector<std::string> unmeasured = {};  // No measured program has code of these source files.
+  // No measured program has code of these source files, or of functions such as "main.go:16-18".
+  std::vector<std::string> unmeasured = {};
 };
 
 TestedChange tested_change(const std::string& ref, const ChangedLines& changed,

@@ -31,7 +31,10 @@ std::string functions_in_lcov(const FileCoverage& file) {
 
 std::string lcov_of(const SourceCoverage& coverage, const SourceFiles& sources) {
   std::string text;
-  for (const auto& [path, file] : coverage.files) {
+  for (auto [path, file] : coverage.files) {
+    // Since version 2.1, lcov demands a count for the line on which a function begins.
+    for (const auto& [place, function] : file.functions)
+      file.lines.emplace(place.first, function.run);
     text += fmt::format("TN:\nSF:{}\n{}",
                         printable(sources.contains(path) ? sources.at(path).string() : path),
                         functions_in_lcov(file));

@@ -136,6 +136,10 @@ void ProgramProbes::add_to(SourceCoverage& coverage) const {
     FunctionCoverage& known = files[function.file]->functions[function.place];
     known.lines = std::max(known.lines, static_cast<std::uint32_t>(lines.size()));
     take_first(known.run, function.run);
+    // The copies of a function that are inlined have no code on the line that declares it.
+    auto& listed = files[function.file]->lines;
+    if (const auto first = listed.find(function.place.first); first != listed.end())
+      take_first(first->second, function.run);
   }
 }
 

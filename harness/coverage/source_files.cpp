@@ -5,7 +5,9 @@
 #include <cctype>
 #include <cstdlib>
 #include <fstream>
+#include <iomanip>
 #include <iterator>
+#include <sstream>
 #include <vector>
 
 namespace faultline::coverage {
@@ -69,6 +71,48 @@ SourceFiles moved_into(const fs::path& checkout, const SourceCoverage& coverage)
   return best;
 }
 
+// Returns the folders of the Go modules near the top of the checkout, by the modules' names.
+std::map<std::string, fs::path> go_modules_in(const fs::path& checkout) {
+  constexpr int kMaxDepth = 4;
+  constexpr int kMaxEntries = 100'000;
+  std::map<std::string, fs::path> modules;
+  std::error_code error;
+  fs::recursive_directory_iterator entry(checkout, fs::directory_options::skip_permission_denied,
+                                         error);
+  for (int seen = 0; !error && entry != end(entry) && seen < kMaxEntries;
+       entry.increment(error), ++seen) {
+    const std::string name = entry->path().filename();
+    if (entry.depth() == kMaxDepth || name.starts_with('.') || name == "node_modules")
+      entry.disable_recursion_pending();
+    if (name != "go.mod" || !is_file(entry->path())) continue;
+    std::ifstream file(entry->path());
+    std::string word;
+    for (std::string line; std::getline(file, line);) {
+      std::istringstream words(line);
+      if (words >> word && word == "module" && words >> std::quoted(word))
+        modules.emplace(word, entry->path().parent_path());
+    }
+  }
+  return modules;
+}
+
+// With -trimpath, a path begins with the name of its module. The longest name comes last.
+SourceFiles in_go_modules(const fs::path& checkout, const SourceCoverage& coverage) {
+  SourceFiles found;
+  const auto is_trimmed = [](const auto& one) {
+    return !one.first.starts_with('/') && one.first.ends_with(".go");
+  };
+  if (std::ranges::none_of(coverage.files, is_trimmed)) return found;
+  for (const auto& [module, folder] : go_modules_in(checkout)) {
+    for (const auto& [path, file] : coverage.files) {
+      if (!path.starts_with(module + "/")) continue;
+      const fs::path its = folder / path.substr(module.size() + 1);
+      if (read_source(its, file)) found[path] = its;
+    }
+  }
+  return found;
+}
+
 }  // namespace
 
 SourceFiles find_sources(const SourceCoverage& coverage, const fs::path& checkout) {
@@ -84,7 +128,8 @@ SourceFiles find_sources(const SourceCoverage& coverage, const fs::path& checkou
     was_built_here |= is_absolute && *its.lexically_relative(checkout).begin() != "..";
   }
   if (was_built_here) return sources;
-  SourceFiles moved = moved_into(checkout, coverage);
+  SourceFiles moved = in_go_modules(checkout, coverage);
+  moved.merge(moved_into(checkout, coverage));
   // A file that is where it was built may still have a copy in the checkout, which git knows.
   moved.merge(sources);
   return moved;

@@ -57,6 +57,35 @@ func main() {
     println(sum)
 }
 """
+# The marks say which lines run.
+OPTIMISED = """package main
+
+import "os"
+
+func isLong(words []string) bool { // yes
+    return len(words[0]) > 500 // yes
+}
+
+//go:noinline
+func atMost(count, most int) int {
+    if count > most { // yes
+        count = most - 1 // no, but it is computed in any case
+    }
+    return count
+}
+
+func main() {
+    println(atMost(len(os.Args), 9)) // yes
+    for i := 1; i < len(os.Args); i++ { // yes
+        println(i) // no
+    }
+    if isLong(os.Args) { // yes
+        println(check(os.Args)) // no
+    }
+}
+
+var check = isLong
+"""
 # Each line that follows the change of the mask has a breakpoint.
 SIGNALS = r"""#include <signal.h>
 #include <stdio.h>
@@ -165,6 +194,44 @@ class CodeCoverage(ScratchTarget):
         self.assertEqual([self.counts()[line] for line in (6, 10, 19, 21)], [1, 0, 0, 1])
         self.assertEqual(re.findall("SF:(.*)", (self.here / "out.info").read_text()),
                          [f"{self.here.resolve()}/main.go"])
+
+    def test_no_line_of_an_optimised_go_program_is_wrong(self):
+        self.write("server/main.go", OPTIMISED)
+        self.write("server/go.mod", "module database\n")
+        self.shell("cd server && go build -trimpath -o ../app")
+        self.run_program("run --coverage out.info -- ./app")
+        self.assertIn(f"SF:{self.here.resolve()}/server/main.go",
+                      (self.here / "out.info").read_text())
+        allowed = {"yes": [1], "no": [0], "no, but it is computed in any case": [0, None]}
+        for number, line in enumerate(OPTIMISED.splitlines(), 1):
+            if "//" in line.lstrip("/"):
+                self.assertIn(self.counts().get(number), allowed[line.split("// ")[1]], line)
+        self.assertLessEqual(set(map(int, re.findall(
+            r"^FN:(\d+)", (self.here / "out.info").read_text(), re.M))), set(self.counts()))
+
+    def test_split_dwarf_and_a_debug_link_without_a_build_id_have_lines(self):
+        self.build(PROGRAM, "-g -gsplit-dwarf")
+        self.run_program("run --coverage out.info -- ./app")
+        self.assertEqual([self.counts()[line] for line in (4, 7)], [1, 0])
+        self.build(PROGRAM, "-g -Wl,--build-id=none")
+        self.shell("objcopy --only-keep-debug app app.debug && strip app && "
+                   "objcopy --add-gnu-debuglink=app.debug app")
+        self.run_program("run --coverage out.info -- ./app")
+        self.assertEqual([self.counts()[line] for line in (4, 7)], [1, 0])
+        self.shell("echo >>app.debug")
+        self.run_program("run --coverage out.info -- ./app")
+        self.assertEqual(self.counts(), {})
+
+    def test_a_change_in_a_submodule_and_a_dropped_function_are_named(self):
+        commit = "git init -q && git add . && git -c user.name=a -c user.email=a@b commit -qm a"
+        self.write("inner/node.c", NODE.replace('ing")', '")'))
+        self.shell(f"(cd inner && {commit}) && {commit}")
+        self.write("inner/node.c", NODE + 'void spare(void) {\n  puts("spare");\n}\n')
+        self.describe_node()
+        self.shell("gcc -g -ffunction-sections -Wl,--gc-sections -o app inner/node.c")
+        said = self.run_program("test restart.yaml --target ./kv --changed-since HEAD").stdout
+        self.assertIn("never ran: inner/node.c:7\n", said)
+        self.assertIn("in no measured program: inner/node.c:17-19\n", said)
 
     def test_a_separate_debug_file_counts_and_a_program_without_lines_is_named(self):
         self.build(PROGRAM, "-g -Wl,--build-id")

@@ -177,7 +177,8 @@ GoTable::Declaration GoTable::inlined(std::uint64_t calls, std::uint64_t functio
   const bool is_name = name > table_ + word(go_names) && name < table_ + word(go_units) &&
                        file_.value<char>(name - 1) == '\0';
   if (!is_name) return {};
-  return {file_.text(name), has_start_lines_ ? file_.value<std::uint32_t>(at + 12) : 0};
+  return {file_.text(name), has_start_lines_ ? file_.value<std::uint32_t>(at + 12) : 0,
+          file_.value<std::uint32_t>(at + (has_start_lines_ ? 8 : 16))};
 }
 
 // Each release of Go has that address in another word of its module. The right one is the one with

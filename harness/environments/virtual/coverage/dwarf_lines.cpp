@@ -26,6 +26,10 @@ class UnitLines {
   void read() {
     read_rows();
     if (rows_.empty()) return;
+    // With -gsplit-dwarf, the functions are in another file. The unit still says where its code is.
+    if (dwarf_hasattr(&unit_, DW_AT_dwo_name) != 0 ||
+        dwarf_hasattr(&unit_, DW_AT_GNU_dwo_name) != 0)
+      add_function(unit_);
     // A function comes before those that are inlined in it, so the innermost one keeps a row.
     for (std::vector<Dwarf_Die> scopes{unit_}; !scopes.empty();) {
       Dwarf_Die child = scopes.back();
@@ -116,7 +120,7 @@ class UnitLines {
       if (begin >= kMinAddress && begin < end) ranges.emplace_back(begin, end);
     }
     if (ranges.empty()) return false;
-    const bool is_whole = dwarf_tag(&entry) == DW_TAG_subprogram;
+    const bool is_whole = dwarf_tag(&entry) != DW_TAG_inlined_subroutine;
     std::optional<coverage::SourceFunction> declared = declaration_of(entry);
     if (!declared && is_whole) declared = lambda_at(entry, ranges[0].first);
     const std::uint32_t function =
@@ -157,7 +161,8 @@ bool read_dwarf_lines(std::span<char> file, coverage::LineTableBuilder& lines) {
     const int language = dwarf_srclang(&unit);
     const char* const folder = text_of_attribute(unit, DW_AT_comp_dir);
     // The units of Rust's own library are huge, and have none of the user's code.
-    if (dwarf_tag(&unit) == DW_TAG_compile_unit && language != DW_LANG_Go &&
+    const int tag = dwarf_tag(&unit);
+    if ((tag == DW_TAG_compile_unit || tag == DW_TAG_skeleton_unit) && language != DW_LANG_Go &&
         (folder == nullptr || !std::string_view(folder).starts_with("/rustc/")))
       UnitLines(unit, lines).read();
   }

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <array>
+#include <boost/crc.hpp>
 #include <tuple>
 #include <utility>
 
@@ -50,22 +51,33 @@ std::vector<std::uint8_t> build_id_of(const ProgramFile& file) {
   return {note.begin() + kHeader, note.end()};
 }
 
+// Without a build id, the link has a checksum of the debug file after its name.
+bool is_debug_file_of(const ProgramFile& file, std::span<const char> debug) {
+  const std::vector<std::uint8_t> id = build_id_of(file);
+  if (!id.empty()) return build_id_of(ProgramFile(debug)) == id;
+  const Elf64_Shdr link = file.section(".gnu_debuglink");
+  boost::crc_32_type sum;
+  sum.process_bytes(debug.data(), debug.size());
+  return sum.checksum() == file.value<std::uint32_t>(link.sh_offset + link.sh_size - 4);
+}
+
 // These are the places in which gdb looks, too.
 bool read_separate_lines(const std::string& root, const std::string& path, const ProgramFile& file,
                          coverage::LineTableBuilder& lines) {
-  const std::vector<std::uint8_t> id = build_id_of(file);
-  if (id.empty()) return false;
-  const std::string folder = path.substr(0, path.rfind('/') + 1);
-  const std::string_view link = file.text(file.section(".gnu_debuglink").sh_offset);
-  for (const std::string& place :
-       {fmt::format("/usr/lib/debug/.build-id/{:02x}/{:02x}.debug", id.front(),
-                    fmt::join(id.begin() + 1, id.end(), "")),
-        fmt::format("{}{}", folder, link), fmt::format("{}.debug/{}", folder, link)}) {
-    const MappedFile debug(root + place);
-    if (build_id_of(ProgramFile(debug.bytes())) == id && read_dwarf_lines(debug.bytes(), lines))
-      return true;
+  std::vector<std::string> places;
+  if (const std::vector<std::uint8_t> id = build_id_of(file); !id.empty()) {
+    places.push_back(fmt::format("/usr/lib/debug/.build-id/{:02x}/{:02x}.debug", id.front(),
+                                 fmt::join(id.begin() + 1, id.end(), "")));
   }
-  return false;
+  if (const Elf64_Shdr link = file.section(".gnu_debuglink"); link.sh_size > 0) {
+    const std::string own = path.substr(0, path.rfind('/') + 1);
+    for (const std::string& folder : {own, own + ".debug/", "/usr/lib/debug" + own})
+      places.push_back(fmt::format("{}{}", folder, file.text(link.sh_offset)));
+  }
+  return std::ranges::any_of(places, [&](const std::string& place) {
+    const MappedFile debug(root + place);
+    return is_debug_file_of(file, debug.bytes()) && read_dwarf_lines(debug.bytes(), lines);
+  });
 }
 
 // Returns the addresses of the function's instructions that can take a breakpoint. It has none if
