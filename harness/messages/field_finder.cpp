@@ -63,13 +63,31 @@ std::int64_t ballot_in(const Json& pair) {
                               : pair_of(&pair.front(), &pair.back());
 }
 
+// An envelope may have a struct for each kind of message, of which all but one are zero.
+std::vector<const Json*> unused_structs(const Json& fields, Protocol protocol) {
+  std::vector<const Json*> unused;
+  if (std::ranges::count_if(fields, &Json::is_object) < 2) return unused;
+  bool has_used = false;
+  for (const auto& [key, value] : fields.get_ref<const Json::object_t&>()) {
+    if (!value.is_object() || !kind_suggested_by(key, protocol)) continue;
+    if (digest_of(value, false) == 0) unused.push_back(&value);
+    has_used |= unused.empty() || unused.back() != &value;
+  }
+  if (!has_used) unused.clear();
+  return unused;
+}
+
 }  // namespace
 
 // Many programs wrap the fields, as in {"type": "vote", "body": {"term": 3}}.
 FieldFinder::FieldFinder(const Json& fields, const Context& context)
     : root_(fields), context_(context) {
   fields_.reserve(2 * std::min(fields.size(), kMaxFields));
-  if (fields.is_object()) add_fields(fields, -1);
+  if (fields.is_object()) {
+    add_fields(fields, -1);
+    for (const Json* const unused : unused_structs(fields, context.mapping->protocol))
+      std::erase_if(fields_, [unused](const Field& field) { return field.value == unused; });
+  }
   add_inner_fields(0);
 }
 

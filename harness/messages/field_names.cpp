@@ -120,7 +120,8 @@ std::optional<bool> answer_suggested_by(std::string_view name) {
     return std::ranges::any_of(words,
                                [&](auto word) { return plain.find(word) != std::string::npos; });
   };
-  if (has_any({"nack", "reject", "refus", "denied", "deny", "fail", "error", "notok"}))
+  if (has_any({"nack", "reject", "refus", "denied", "deny", "fail", "error", "notok", "mismatch",
+               "conflict"}))
     return false;
   if (has_any({"grant", "success", "promise", "accepted", "p1b", "p2b"}) || plain.ends_with("ok"))
     return true;

@@ -248,6 +248,17 @@ void FieldReader::read_promise() {
   message_.index = slot;
   message_.lists_values = (list != nullptr && (list->is_structured() || list->is_null())) ||
                           !message_.entries.empty() || (ballot != kAbsent && slot != kAbsent);
+  // A second list may hold the slots that are known to be chosen, so the first one lacks those.
+  const auto lists_records = [this](const Json* other) {
+    return other->is_array() ? !other->empty() && other->front().is_structured()
+                             : other->is_object() && !other->empty() &&
+                                   finder_.items(other).front().key != kAbsent;
+  };
+  if (list != nullptr && finder_.mapped(Role::accepted) == nullptr &&
+      std::ranges::any_of(finder_.others(), lists_records)) {
+    message_.lists_values = false;
+    message_.entries.clear();
+  }
   if (message_.is_ok) want(Role::accepted, message_.lists_values);
   // Programs mark "nothing" by the ballot 0 or -1, although 0 may be a ballot, too.
   if (ballot >= 0 && slot != kAbsent && message_.entries.empty()) {

@@ -42,6 +42,27 @@ std::size_t elections_that_share(Study& study, const std::vector<const Seen*>& a
   return elections;
 }
 
+// A program may write null for the place before the first entry, which is read as -1. After so many
+// entries, a leader's next prev_log_index shows where the log begins. Returns how many more appends
+// speak for 1 than for 0, or nullopt if there is no such null.
+std::optional<int> support_for_log_from_one(const Study& study) {
+  std::optional<int> support;
+  std::map<std::tuple<NodeId, NodeId, std::int64_t>, std::set<std::int64_t>> counts;
+  for (const Seen* const seen : study.sent(MessageKind::append)) {
+    const ReadMessage& one = *seen->message;
+    std::set<std::int64_t>& sent = counts[{one.from, one.to, one.term}];
+    if (one.index == 0) return std::nullopt;
+    if (one.index == -1) {
+      sent.insert(std::ssize(one.entries));
+      support = support.value_or(0);
+    } else if (support) {
+      *support += (sent.contains(one.index) ? 1 : 0) - (sent.contains(one.index + 1) ? 1 : 0);
+      sent.clear();
+    }
+  }
+  return support;
+}
+
 }  // namespace
 
 // Messages without a field of a usual name for their term or ballot are `other` so far.
@@ -107,7 +128,12 @@ void ask_for_zeros(Study& study) {
       }
     }
   }
-  if (study.given().omits_zeros || (has_absence && !has_zero)) study.adopt(lines);
+  const std::optional<int> support = has_absence ? support_for_log_from_one(study) : std::nullopt;
+  if (study.given().omits_zeros || (has_absence && !has_zero) || support > 0) {
+    study.adopt(lines);
+  } else if (support == 0) {
+    study.leave_open({{.omits_zeros = false}, lines});
+  }
 }
 
 // Nearly all replies have the term or the ballot of their request.

@@ -14,6 +14,7 @@ struct Habit {
   std::size_t from_followers = 0;  // These come from a node that follows another one.
   std::map<MessageKind, std::size_t> answers = {};  // These answer a request of that family.
   bool has_list = false;
+  bool has_position = false;  // One of them names a place in the log, as a request does.
 };
 using Habits = std::map<std::pair<MessageKind, std::string>, Habit>;
 
@@ -39,6 +40,7 @@ Habits habits_in(Study& study) {
     if (seen->is_mapped || seen->wire->kind.empty() || seen->wire->is_reply) continue;
     Habit& habit = habits[{one.kind, seen->wire->kind}];
     ++habit.count;
+    habit.has_position |= one.index != ProtocolMessage::kUnknown || !one.entries.empty();
     if (one.kind != MessageKind::other) {
       habit.answers[family] += is_answer ? 1 : 0;
       habit.from_followers +=
@@ -218,14 +220,21 @@ void ask_for_receipts(Study& study) {
 // Two leaders of one term write to each other in at most half of their messages. So a name that
 // answers in three quarters of its messages is that of a reply.
 void ask_for_replies(Study& study) {
-  for (const auto& [names, habit] : habits_in(study)) {
+  const Habits habits = habits_in(study);
+  for (const auto& [names, habit] : habits) {
     const auto& [kind, name] = names;
+    const auto is_whole_request = [kind = kind](const auto& other) {
+      return other.first.first == kind && other.second.has_position;
+    };
     if (kind == MessageKind::other) {
       ask_about_other(study, name, habit);
     } else if (4 * habit.answers.at(family_of(kind)) >= 3 * habit.count) {
       study.adopt(line_for_kind(reply_to(kind), name));
     } else if (kind == MessageKind::heartbeat && 5 * habit.from_followers > 3 * habit.count) {
       study.adopt(line_for_kind(MessageKind::other, name));
+    } else if (!habit.has_position && std::ranges::any_of(habits, is_whole_request)) {
+      // A refusal of an old leader has a later term, so it does not look like an answer.
+      study.leave_open({line_for_kind(kind, name), line_for_kind(reply_to(kind), name)});
     }
   }
 }

@@ -1,4 +1,6 @@
 // Reads payloads that have a header in front, or a length and perhaps a type byte.
+#include <charconv>
+
 #include "harness/messages/wire/proto_schema.hpp"
 #include "harness/messages/wire/protobuf.hpp"
 #include "harness/messages/wire/value_decoder.hpp"
@@ -18,6 +20,25 @@ std::uint64_t length_in_header(WireCursor& in, const FrameHeader& header) {
   return length;
 }
 
+// The number may be padded, and may have a line end or the signs of a netstring around it.
+std::uint64_t length_in_digits(WireCursor& in) {
+  constexpr std::size_t kMaxChars = 32;
+  const std::string_view front = in.rest().substr(0, kMaxChars);
+  const std::size_t begin = front.find_first_not_of(" \r\n,");
+  const std::size_t end = front.find_first_not_of("0123456789", begin);
+  const std::size_t payload = front.find_first_not_of(" \r\n:", end);
+  std::uint64_t length = 0;
+  if (payload == std::string_view::npos && front.size() < kMaxChars) {
+    in.take(kMaxChars);  // More bytes must come.
+  } else if (payload == std::string_view::npos ||
+             std::from_chars(front.data() + begin, front.data() + end, length).ec != std::errc()) {
+    in.fail();
+  } else {
+    in.take(payload);
+  }
+  return length;
+}
+
 std::uint64_t next_frame_length(WireCursor& in, const WireFormat& format) {
   switch (format.length) {
     case WireFormat::Length::in_header: return length_in_header(in, format.header);
@@ -26,6 +47,7 @@ std::uint64_t next_frame_length(WireCursor& in, const WireFormat& format) {
     case WireFormat::Length::big4: return in.big_endian(4);
     case WireFormat::Length::little4: return in.little_endian(4);
     case WireFormat::Length::big2: return in.big_endian(2);
+    case WireFormat::Length::digits: return length_in_digits(in);
     default: return in.varint();
   }
 }

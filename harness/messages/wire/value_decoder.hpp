@@ -32,7 +32,17 @@ class ValueDecoder {
 enum class WireEncoding : std::uint8_t { json, worded_json, gob, msgpack, protobuf, etcd_msgapp };
 
 struct WireFormat {
-  enum class Length : std::uint8_t { none, in_header, big8, little8, big4, little4, big2, varint };
+  enum class Length : std::uint8_t {
+    none,
+    in_header,
+    big8,
+    little8,
+    big4,
+    little4,
+    big2,
+    varint,
+    digits
+  };
   enum class TypeByte : std::uint8_t { none, before, after };
 
   WireEncoding encoding = WireEncoding::json;

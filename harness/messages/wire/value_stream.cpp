@@ -65,6 +65,7 @@ bool ValueStream::add_next_candidates() {
         add_length_candidates(encoding, length);
       }
     }
+    if (!is_body_) add_candidate({json, digits}, true);
     add_candidate({json}, true);
     if (!is_body_ || (pending_[0] & 0x80) != 0) add_candidate({msgpack}, true);
     if (is_body_) return true;  // Any text may be a body, and is read when it has ended.

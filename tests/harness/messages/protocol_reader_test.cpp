@@ -339,5 +339,19 @@ TEST_F(ProtocolReaderTest, ReadsPaxosWithABallotForEachSlot) {
   EXPECT_EQ(accept->entries.at(0).digest, promise->entries.at(0).digest);
 }
 
+TEST_F(ProtocolReaderTest, TheUnusedStructsOfAnEnvelopeDoNotCount) {
+  EXPECT_EQ(text(std::string(R"({"type": "append", "vote": {"term": 0, "lastLogIndex": 0},
+                                 "append": )") +
+                 kAppend + "}"),
+            text(kAppend));
+}
+
+TEST_F(ProtocolReaderTest, APromiseWithASecondListIsNotTakenForAllThatWasAccepted) {
+  mapping_.protocol = Protocol::paxos;
+  const std::string promise = R"({"ballot": 7, "ok": true, "accepted": [], "peers": [1, 2], )";
+  EXPECT_TRUE(ask(wire(promise + R"("decided": []})", "promise"))->lists_values);
+  EXPECT_FALSE(ask(wire(promise + R"("decided": [{"slot": 1}]})", "promise"))->lists_values);
+}
+
 }  // namespace
 }  // namespace faultline::messages::protocol_reader_test

@@ -91,6 +91,39 @@ TEST(SecondReading, AFollowerThatKeepsRefusingDoesNotTurnItsHintIntoTheFlag) {
   EXPECT_THAT(dialect.report().tally.learnt, IsEmpty());
 }
 
+TEST(SecondReading, ARefusalWithANameOfItsOwnMakesNoSecondLeader) {
+  for (const char* name : {"append_mismatch", "append_behind"}) {
+    Dialect dialect;
+    dialect.elect(1, 1);
+    dialect.append(2, 0, false, 0, acked(1));
+    dialect.elect(3, 2);
+    dialect.send(3, 2, "append", R"("term": 2, "prev_index": 0, "prev_term": 0, "commit": 0)");
+    dialect.send(2, 1, name, R"("term": 2)");
+    for (const RuleBreach& breach : dialect.report().breaches)
+      EXPECT_TRUE(breach.rule != "two-leaders" || !breach.doubt.empty()) << name;
+  }
+}
+
+TEST(SecondReading, TheNextAppendShowsWhichIndexFollowsNull) {
+  for (const int first : {0, 1}) {
+    Dialect dialect;
+    for (const int to : {2, 3}) {
+      dialect.send(1, to, "vote", R"("term": 1, "last_index": null, "last_term": null)");
+      dialect.send(to, 1, "vote_reply", R"("term": 1, "granted": true)");
+    }
+    for (int i = 0; i < 3; ++i) {
+      const std::string previous = i == 0 ? "null" : std::to_string(first + i - 1);
+      dialect.send(1, 2, "append",
+                   fmt::format(R"("term": 1, "prev_index": {}, "prev_term": {}, "commit": {}, )"
+                               R"("entries": [{{"term": 1, "command": {}}}])",
+                               previous, i == 0 ? "null" : "1", first == 0 ? "null" : "0", i));
+      dialect.send(2, 1, "append_reply", R"("term": 1, )" + acked(first + i));
+    }
+    EXPECT_EQ(dialect.verdict(), "valid") << first;
+    EXPECT_EQ(dialect.report().tally.learnt.empty(), first == 0);
+  }
+}
+
 // The leader idles, sends an entry, and idles again.
 void commit_one(Dialect& dialect, int before, int with_entry, int after) {
   dialect.elect(1, 1);

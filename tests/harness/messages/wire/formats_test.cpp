@@ -28,6 +28,13 @@ TEST(WireFormats, AHeaderHoldsTheLength) {
   EXPECT_THAT(wire_lines({opener(http_post("/a", "[1]"))}, header), ElementsAre("/a 1 [1]"));
 }
 
+TEST(WireFormats, TheLengthMayBeInDigits) {
+  for (const std::string frame :
+       {R"(       7{"a":1})", R"(0007{"a":1})", "7\r\n{\"a\":1}\r\n", R"(7:{"a":1},)"}) {
+    EXPECT_THAT(wire_lines({opener(frame + frame)}), ElementsAre(" 0 {a:1}", " 0 {a:1}")) << frame;
+  }
+}
+
 TEST(WireFormats, AHeaderNeedsNoLength) {
   EXPECT_THAT(wire_lines({opener("\xff\0{\"a\":1}\xff\1{\"b\":2}"s)}, FrameHeader{2}),
               ElementsAre(" 0 {a:1}", " 0 {b:2}"));
