@@ -13,6 +13,7 @@
 #include "checkers/linearizability/likely_cause.hpp"
 #include "checkers/linearizability/story.hpp"
 #include "checkers/models/models.hpp"
+#include "checkers/state_words.hpp"
 #include "harness/core/tools/utf8.hpp"
 
 namespace faultline {
@@ -52,7 +53,7 @@ class Viewer {
     view.failing = operation(failing_);
     const auto& states = decision_.failure->states;
     for (std::size_t i = 0; i < states.size() && i < kNamedStates; ++i) {
-      view.states.push_back(model_.show_state(states[i]));
+      view.states.push_back(words_for_state(model_, states[i]));
     }
     view.more_states = states.size() - view.states.size();
     view.sentence = sentence(view);
@@ -77,7 +78,7 @@ class Viewer {
   std::string heading() const {
     const std::string key = key_.is_nothing() ? "" : fmt::format("key {}, ", key_.to_string());
     return fmt::format("{}model {}, initially {}", key, model_.name,
-                       model_.show_state(object_.initial));
+                       words_for_state(model_, object_.initial));
   }
 
   CounterexampleView::Operation operation(std::uint32_t index) const {
@@ -175,7 +176,7 @@ class Viewer {
       auto next = model_.step(state, object_.call_of(op));
       assert(next && "a linearization is legal");
       state = std::move(*next);
-      if (left-- <= kShownSteps) path.push_back({operation(op), model_.show_state(state)});
+      if (left-- <= kShownSteps) path.push_back({operation(op), words_for_state(model_, state)});
     }
     return path;
   }

@@ -2,6 +2,7 @@
 faultline_library(faultline_models COLD SOURCES
   accepted_steps.cpp
   bound_model.cpp
+  growth.cpp
   own_checker.cpp
   own_model.cpp
   small_machine.cpp

@@ -1,6 +1,7 @@
 #include "harness/models/bound_model.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <atomic>
@@ -8,9 +9,11 @@
 
 #include "checkers/linearizability/call_reader.hpp"
 #include "checkers/models/nondeterministic.hpp"
+#include "checkers/state_words.hpp"
 #include "harness/core/tools/utf8.hpp"
 #include "harness/json/long_numbers.hpp"
 #include "harness/models/accepted_steps.hpp"
+#include "harness/models/growth.hpp"
 #include "harness/models/small_machine.hpp"
 
 namespace faultline {
@@ -88,7 +91,7 @@ std::optional<std::vector<Call>> few_calls(const History& history, const Model& 
 
 }  // namespace
 
-class BoundModel::Data final : public ModelData {
+class BoundModel::Data final : public DataWithStateWords {
  public:
   static const Data& of(const Call& call) { return static_cast<const Data&>(*call.data); }
 
@@ -101,6 +104,7 @@ class BoundModel::Data final : public ModelData {
   bool is_read(const Call& call) const { return std::ranges::count(reads, call.f) > 0; }
 
   static bool pure(const Call& call) {
+    if (const auto& growth = of(call).growth) return growth->is_pure(call);
     const SmallMachine::Behaviour* const known = of(call).behaviour(call);
     return known != nullptr ? known->is_pure : of(call).is_read(call);
   }
@@ -126,7 +130,11 @@ class BoundModel::Data final : public ModelData {
   // argument.
   static Description describe(const Call& call) {
     constexpr std::size_t kInLabel = 24;
-    constexpr std::size_t kInSentence = 100;
+    if (of(call).describes) {
+      const std::string words = of(call).words(OwnModel::question_for_words(call));
+      return {shorten(words, 2 * kInLabel), "the operation",
+              fmt::format("was '{}'", shorten(words, kInSentence))};
+    }
     const auto [key, value] = key_and_value(call.argument);
     const bool is_ok = call.outcome == Outcome::ok;
     const bool repeats = is_ok && call.result == value;
@@ -147,8 +155,18 @@ class BoundModel::Data final : public ModelData {
             has_failed ? "failed" : "succeeded"};
   }
 
+  std::string words_for(const Value& state) const override {
+    if (!describes) return models::show_states(possible_states(state), show_plainly);
+    std::vector<std::string> each;
+    for (const Value& one : possible_states(state))
+      each.push_back(words(OwnModel::question_for_words(one)));
+    return shorten(fmt::format("{}", fmt::join(each, " | ")), kInSentence);
+  }
+
   std::shared_ptr<OwnModel> own;
   std::vector<Symbol> reads;
+  bool describes = false;
+  std::optional<Growth> growth;
   std::optional<SmallMachine> machine;
   bool keeps_answers = false;
   mutable std::atomic<bool> has_narrowing_read = false;
@@ -159,6 +177,25 @@ class BoundModel::Data final : public ModelData {
   mutable std::map<std::string, std::string> answers;
 
  private:
+  static constexpr std::size_t kInSentence = 100;
+
+  void note_failure(const ModelError& error) const {
+    const std::lock_guard lock(mutex);
+    if (failure.empty()) failure = error.what();
+  }
+
+  std::string words(const std::string& question) const {
+    try {
+      const std::string text = own->words(question);
+      const std::lock_guard lock(mutex);
+      if (keeps_answers) answers[question] = line_for_model(text);
+      return printable(text);
+    } catch (const ModelError& error) {
+      note_failure(error);
+      throw;
+    }
+  }
+
   Value::List after(const Value& state, const Call& call) const {
     try {
       Value::List next = own->after(state, call);
@@ -175,8 +212,7 @@ class BoundModel::Data final : public ModelData {
       answers[OwnModel::question(state, call)] = line_for_model(to_json(next));
       return next;
     } catch (const ModelError& error) {
-      const std::lock_guard lock(mutex);
-      if (failure.empty()) failure = error.what();
+      note_failure(error);
       throw;
     }
   }
@@ -205,11 +241,25 @@ BoundModel::BoundModel(std::shared_ptr<OwnModel> own, const Introduction& said,
   }
   data_->own = std::move(own);
   data_->keeps_answers = keeps_answers;
+  data_->describes = said.describes;
   for (const std::string& read : said.reads) data_->reads.push_back(Symbol::of(read));
   // Listing the states may cost about as much as a search without that list would.
   const std::size_t max_steps = 2000 + history.size() / 8;
   if (const auto calls = few_calls(this->history(), model_, max_steps))
     data_->machine = explore_machine(said.initial, *calls, Data::step, max_steps);
+}
+
+bool BoundModel::guess_growth(const Value& initial) {
+  constexpr std::size_t kMinEvents = 200;  // A shorter history is quickly searched without it.
+  if (data_->machine || history().size() < kMinEvents) return false;
+  const auto calls = few_calls(history(), model_, SIZE_MAX);
+  if (calls) data_->growth = Growth::guess(*data_->own, initial, *calls);
+  if (!data_->growth) return false;
+  model_.value_effect = [](const Call& call) { return Data::of(call).growth->value_effect(call); };
+  model_.distance = [](const Value& state, const Call& call) {
+    return Data::of(call).growth->distance(state, call);
+  };
+  return true;
 }
 
 bool BoundModel::has_narrowing_read() const {

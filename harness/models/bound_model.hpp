@@ -21,6 +21,9 @@ class BoundModel {
   // Returns the history with the keys by which the model splits it. Each op keeps its position.
   const History& history() const { return with_keys_ ? *with_keys_ : history_; }
 
+  // Makes model() rely on a guess (growth.hpp), if there is one. Returns whether there is.
+  bool guess_growth(const Value& initial);
+
   // Returns whether a read has ruled out some of several possible states. Such a read is not pure,
   // so a search that took it to be must be repeated without the model's list of reads.
   bool has_narrowing_read() const;

@@ -39,7 +39,8 @@ class OwnChecker final : public Checker {
       Introduction said = original;
       if (how_.initial) said.initial = *how_.initial;
       if (how_.has_independent_keys && said.key.is_null()) said.key = "/key";
-      std::optional<Report> report = search(said, history, watch);
+      std::optional<Report> report = search_by_guess(said, history, watch);
+      if (!report) report = search(said, history, watch);
       if (!report) {
         said.reads.clear();
         report = search(said, history, watch);
@@ -60,6 +61,25 @@ class OwnChecker final : public Checker {
   }
 
  private:
+  // Returns only a valid report, whose order the model has confirmed step by step.
+  std::optional<Report> search_by_guess(const Introduction& said, const History& history,
+                                        const Watch& watch) const {
+    BoundModel guessed(model_, said, history);
+    if (!guessed.guess_growth(said.initial)) return std::nullopt;
+    Limits limits = how_.limits;
+    limits.time /= 4;
+    Report report = make_linearizable(guessed.model(), said.initial, {}, limits)
+                        ->check(guessed.history(), watch);
+    throw_failure_of(guessed);
+    if (report.verdict != Verdict::valid || !report.evidence || guessed.accepts_anything())
+      return std::nullopt;
+    const BoundModel exact(model_, said, history);
+    const auto parts = verify(exact.history(), exact.model(), *report.evidence);
+    const auto holds = [](const Verification& part) { return part.proof == Proof::holds; };
+    if (!parts || !std::ranges::all_of(*parts, holds)) return std::nullopt;
+    return report;
+  }
+
   // Returns nullopt if the model's reads turn out not to be pure.
   std::optional<Report> search(const Introduction& said, const History& history,
                                const Watch& watch) const {

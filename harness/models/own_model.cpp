@@ -61,16 +61,28 @@ const char* take_field(const std::string& name, const Json& value, std::string_v
     if (value.is_object() ? !std::ranges::all_of(value, is_pointer) : !is_pointer(value))
       return R"(a JSON pointer such as "/key" or "/value/account", or one for each function)";
     said.key = value;
-  } else if (name == "owners") {
+  } else if (name == "owners" || name == "describes") {
     if (!value.is_boolean()) return "true or false";
-    said.has_owners = value.get<bool>();
+    (name == "owners" ? said.has_owners : said.describes) = value.get<bool>();
   } else if (name == "mismatch") {
     if (!value.is_string()) return "a function";
     value.get_to(said.mismatch);
   } else {
-    return "left out; there are only initial, reads, key, owners and mismatch";
+    return "left out; there are only initial, reads, key, owners, mismatch and describes";
   }
   return nullptr;
+}
+
+std::string line_about(Json json, const Call& call) {
+  const auto [key, value] = key_and_value(call.argument);
+  json["f"] = call.f.name();
+  if (!key.is_nothing()) json["key"] = to_json(key);
+  json["value"] = to_json(value);
+  json["type"] = call.outcome == Outcome::ok        ? "ok"
+                 : call.outcome == Outcome::unknown ? "info"
+                                                    : "fail";
+  if (call.outcome == Outcome::ok) json["result"] = to_json(call.result);
+  return line_for_model(json);
 }
 
 }  // namespace
@@ -83,6 +95,7 @@ std::string Introduction::line() const {
   Json json{{"initial", to_json(initial)}, {"reads", reads}, {"owners", has_owners}};
   if (!key.is_null()) json["key"] = key;
   if (!mismatch.empty()) json["mismatch"] = mismatch;
+  if (describes) json["describes"] = true;
   return line_for_model(json);
 }
 
@@ -123,15 +136,28 @@ Introduction OwnModel::introduce() {
 }
 
 std::string OwnModel::question(const Value& state, const Call& call) {
-  const auto [key, value] = key_and_value(call.argument);
-  Json json{{"state", to_json(state)}, {"f", call.f.name()}};
-  if (!key.is_nothing()) json["key"] = to_json(key);
-  json["value"] = to_json(value);
-  json["type"] = call.outcome == Outcome::ok        ? "ok"
-                 : call.outcome == Outcome::unknown ? "info"
-                                                    : "fail";
-  if (call.outcome == Outcome::ok) json["result"] = to_json(call.result);
-  return line_for_model(json);
+  return line_about({{"state", to_json(state)}}, call);
+}
+
+std::string OwnModel::question_for_words(const Value& state) {
+  return line_for_model({{"describe", "state"}, {"state", to_json(state)}});
+}
+
+std::string OwnModel::question_for_words(const Call& call) {
+  return line_about({{"describe", "operation"}}, call);
+}
+
+std::string OwnModel::words(const std::string& question) {
+  const std::lock_guard lock(mutex_);
+  try {
+    const std::string line = lines_->answer(question);
+    const Json json = Json::parse(line, nullptr, false);
+    if (json.is_string()) return json.get<std::string>();
+    throw ModelError(fmt::format("answered {}, and not a text in quotes", quoted_line(line)));
+  } catch (const ModelError& error) {
+    known_.clear();
+    throw ModelError(fmt::format("{} (it was asked {})", error.what(), quoted_line(question)));
+  }
 }
 
 Value::List OwnModel::after(const Value& state, const Call& call) {

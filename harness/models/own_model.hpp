@@ -23,6 +23,7 @@ struct Introduction {
   Json key = {};  // a JSON pointer, or one for each function
   bool has_owners = false;
   std::string mismatch = {};
+  bool describes = false;
 
   std::string line() const;
 };
@@ -45,7 +46,12 @@ class OwnModel {
   // Returns the states that may follow the call, in their order and each once.
   Value::List after(const Value& state, const Call& call);
 
+  // Takes one of the last two questions below, and returns the text of the answer.
+  std::string words(const std::string& question);
+
   static std::string question(const Value& state, const Call& call);
+  static std::string question_for_words(const Value& state);
+  static std::string question_for_words(const Call& call);
 
  private:
   using Transition = std::pair<Value, Call>;

@@ -40,6 +40,24 @@ with open("asked", "w", buffering=1) as asked:
 """
 
 
+WORDS = """
+FIRST = {"initial": 0, "reads": ["read"], "describes": True}
+def step(state=None, f=None, value=None, describe=None, result=None, **others):
+    if describe:
+        return f"shelf of {state}" if describe == "state" else f"{f}s {value} jars"
+    return [value] if f == "write" else [state] * (result == state)
+"""
+# With a LIMIT, a put is refused in a state that the guess about growth has not tried.
+TEXT = """
+FIRST = {"initial": ""}
+def step(state, f, value, type, result=None):
+    print(file=open("asked", "a"))
+    if f == "get":
+        return [state] * (result == state)
+    return [state + value] if f == "append" else [value] * (len(state) < LIMIT)
+"""
+
+
 class Models(ScratchTarget):
     def model(self, source, name="model.py"):
         source = source or EXAMPLE.read_text()
@@ -54,6 +72,33 @@ class Models(ScratchTarget):
     def check(self, code, options="--model model.py ops.jsonl"):
         ended = self.run_program("check " + options, code)
         return ended.stdout + ended.stderr
+
+    def test_a_model_describes_its_operations_and_states(self):
+        self.model(WORDS)
+        self.record(STALE)
+        said = self.check(1, "--model model.py ops.jsonl --html page.html")
+        for words in ("initially shelf of 0", "reads 1 jars", "writes 2 jars"):
+            self.assertIn(words, said)
+        self.assertIn("writes 2 jars", (self.here / "page.html").read_text())
+        self.model(WORDS.replace("if describe:", "if describe: return 7\n    if describe:"))
+        self.assertIn("answered '7', and not a text in quotes", self.check(2))
+
+    def test_concurrent_appends_cost_few_questions_and_a_guess_decides_nothing(self):
+        operations, text = [], ""
+        for turn in range(12):
+            times = {"call": 100 * turn, "return": 100 * turn + 50}
+            words = [f"{turn}.{i} " for i in range(12)]
+            operations += [{"f": "append", "value": word} | times for word in words]
+            text += "".join(random.Random(turn).sample(words, len(words)))
+            operations.append({"f": "get", "result": text} | {k: v + 51 for k, v in times.items()})
+        self.record(operations + [{"f": "put", "value": "end", "call": 5000, "return": 5001}])
+        self.model(TEXT.replace("LIMIT", "9999"))
+        self.check(0)
+        self.assertLess(len((self.here / "asked").read_text()), 20 * len(operations))
+        self.record([{"f": "append", "value": "a"}] * 150 + [{"f": "get", "result": "a" * 150},
+                                                             {"f": "put", "value": "end"}])
+        self.model(TEXT.replace("LIMIT", "99"))
+        self.check(1)
 
     def verdicts(self, model, files):
         lines = self.run_program(f"check --json --model {model} {' '.join(files)}", (0, 1, 2))
