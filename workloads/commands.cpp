@@ -115,6 +115,8 @@ class CommandsChecker final : public Checker {
   // A schedule may leave out a final command on purpose; only a lack of time leaves a doubt.
   std::optional<Doubt> why_unknown(const CommandEnds& ends) const {
     if (!ends.undecided.empty()) return Doubt{DoubtKind::undecided, ends.undecided};
+    // Without commands, the check "assertions" says whether anything was tested.
+    if (options_.functions == std::vector{kNodesReady}) return std::nullopt;
     if (ends.passed == 0) return Doubt{DoubtKind::too_little_tested, "no command ran to its end"};
     if (ends.skipped && !ends.has_passed_driver) {
       return Doubt{DoubtKind::too_little_tested,
@@ -155,6 +157,8 @@ class Commands final : public Workload {
                  ? gen::reserve({{1, std::move(anytime)}}, std::move(work))
                  : gen::mix({std::move(anytime), std::move(work)});
     }
+    // Without a driver, the services work by themselves until the time limit.
+    if (work == nullptr) work = gen::sleep(kNever / 2);
     return gen::then(gen::once(invocation(kNodesReady)), std::move(work));
   }
 

@@ -79,10 +79,21 @@ add_subdirectory(compose)
 add_subdirectory(images)
 add_subdirectory(stack)
 
+set(embed ${PROJECT_SOURCE_DIR}/cmake/embed.cmake)
+
 # It knows the registers and instructions of x86-64.
 if(CMAKE_SYSTEM_PROCESSOR MATCHES "x86_64|AMD64")
 find_library(FAULTLINE_DW dw REQUIRED)
 find_library(FAULTLINE_ELF elf REQUIRED)
+add_library(faultline_sdk_library SHARED virtual/roots/sdk_library.cpp)
+target_compile_options(faultline_sdk_library PRIVATE -O2 -g0 -fno-exceptions -fno-stack-protector)
+target_link_options(faultline_sdk_library PRIVATE -nostdlib -s LINKER:--hash-style=both)
+set_target_properties(faultline_sdk_library PROPERTIES OUTPUT_NAME voidstar SKIP_BUILD_RPATH ON)
+set(sdk_library ${CMAKE_CURRENT_BINARY_DIR}/sdk_library_file.cpp)
+add_custom_command(OUTPUT ${sdk_library}
+  COMMAND ${CMAKE_COMMAND} -DOUTPUT=${sdk_library} -DNAMESPACE=faultline::virtual_time -DBINARY=ON
+    -DTEXTS=kSdkLibrary=$<TARGET_FILE:faultline_sdk_library> -P ${embed}
+  DEPENDS faultline_sdk_library ${embed} VERBATIM)
 faultline_library(faultline_virtual SOURCES
   virtual/calls/asynchronous.cpp
   virtual/calls/calls.cpp
@@ -135,6 +146,7 @@ faultline_library(faultline_virtual SOURCES
   virtual/command/work_meter.cpp
   virtual/coverage/dwarf_lines.cpp
   virtual/coverage/go_lines.cpp
+  virtual/coverage/go_stretches.cpp
   virtual/coverage/line_readers.cpp
   virtual/coverage/probes.cpp
   virtual/debugging/core_file.cpp
@@ -237,6 +249,7 @@ faultline_library(faultline_virtual SOURCES
   virtual/world.cpp
   virtual/world_folders.cpp
   virtual/world_process.cpp
+  ${sdk_library}
   LINK faultline_coverage faultline_environments faultline_messages faultline_stack ${FAULTLINE_DW}
        ${FAULTLINE_ELF})
 # It runs inside other programs: without data, calls, and registers that it would have to keep.
@@ -249,7 +262,6 @@ endif()
 # The only one that needs libssh.
 find_package(libssh REQUIRED)
 set(FAULTLINE_NODE_SCRIPT ${CMAKE_CURRENT_BINARY_DIR}/node_script.cpp)
-set(embed ${PROJECT_SOURCE_DIR}/cmake/embed.cmake)
 set(script ${CMAKE_CURRENT_SOURCE_DIR}/ssh/node.sh)
 add_custom_command(OUTPUT ${FAULTLINE_NODE_SCRIPT}
   COMMAND ${CMAKE_COMMAND} -DOUTPUT=${FAULTLINE_NODE_SCRIPT} -DNAMESPACE=faultline::ssh

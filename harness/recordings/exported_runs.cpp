@@ -63,6 +63,12 @@ void add_secrets_of_services(const stack::Bundle& bundle, Secrets& secrets) {
         secrets.add_variable("command", word, "the service " + service.name);
       }
     }
+    for (const compose_spec::Hook& hook : service.post_start) {
+      for (const auto& [name, value] : hook.environment)
+        secrets.add_variable(name, value, "the service " + service.name);
+      for (const std::string& word : hook.command)
+        secrets.add_variable("command", word, "the service " + service.name);
+    }
     for (const compose_spec::Mount& mount : service.mounts) {
       if (mount.kind != compose_spec::Mount::Kind::bind) continue;
       if (!mount.is_secret && !(mount.target + "/").starts_with("/run/secrets/")) continue;

@@ -7,7 +7,6 @@
 #include <set>
 
 #include "harness/core/test_commands.hpp"
-#include "harness/core/tools/utf8.hpp"
 #include "harness/registry/service_stacks.hpp"
 
 namespace faultline {
@@ -28,28 +27,30 @@ Result<folder::TargetDescription> describe_templates(const std::string& file,
   target.awaits_setup = true;
   target.roles.emplace_back();
   target.clients.emplace_back();
-  for (const auto& [name, commands] : templates) {
-    const bool is_taken = std::ranges::any_of(known, [&name = name](const auto& workload) {
+  const auto add_workload = [&](const std::string& name, const std::set<std::string>& commands) {
+    const bool is_taken = std::ranges::any_of(known, [&name](const auto& workload) {
       return workload.name == name || workload.needs.object == name;
     });
     folder::StatedDescription stated{.name = is_taken ? "template-" + name : name,
                                      .commands = fmt::format("{}/{}", stack::kTemplates, name)};
-    bool has_work = false;
-    for (const std::string& command : commands) {
-      const auto role = test_commands::role_of(command);
-      has_work = has_work || test_commands::is_driver(role) || role == test_commands::Role::anytime;
+    for (const std::string& command : commands)
       stated.table.operations.push_back({Symbol::of(command)});
-    }
-    if (!has_work) continue;
     stated.table.operations.push_back({test_commands::kNodesReady});
     target.services.push_back({stated.name, 0, {stated.name, stated.table.functions()}});
     target.stated.push_back(std::move(stated));
-  }
-  if (!target.services.empty()) return target;
-  return Error{fmt::format(
-      "no image of {} has a test template with a driver in {}; say with --target how clients "
-      "talk to the services",
-      printable(file), stack::kTemplates)};
+  };
+  const auto is_work = [](const std::string& command) {
+    const auto role = test_commands::role_of(command);
+    return test_commands::is_driver(role) || role == test_commands::Role::anytime;
+  };
+  // If no template has a driver, the services themselves must do the work.
+  const auto lacks_work = [&](const auto& one) {
+    return std::ranges::none_of(one.second, is_work);
+  };
+  if (!std::ranges::all_of(templates, lacks_work)) std::erase_if(templates, lacks_work);
+  if (templates.empty()) templates["services"];
+  for (const auto& [name, commands] : templates) add_workload(name, commands);
+  return target;
 }
 
 }  // namespace faultline

@@ -1,4 +1,4 @@
-// A Compose file is a target by itself if its images have test templates of Antithesis.
+// A Compose file is a target by itself if it is a harness for Antithesis.
 #pragma once
 
 #include <span>
@@ -12,7 +12,7 @@ inline bool is_compose_file_name(const std::string& name) {
   return name.ends_with(".yaml") || name.ends_with(".yml");
 }
 
-// Returns a description with a workload for each template.
+// Returns a description with a workload for each test template, or else with one without commands.
 Result<folder::TargetDescription> describe_templates(const std::string& file,
                                                      std::span<const folder::KnownWorkload> known);
 

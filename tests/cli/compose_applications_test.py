@@ -4,6 +4,7 @@ usage: compose_applications_test.py [TEST] PROGRAM
 """
 import json
 import os
+import re
 import shutil
 import subprocess
 import tempfile
@@ -19,6 +20,33 @@ def event(name, **fields):
     return f"echo '{json.dumps({name: fields})}' >>$ANTITHESIS_OUTPUT_DIR/sdk.jsonl"
 
 
+SETUP = event("antithesis_setup", status="complete")
+HOLDS = event("antithesis_assert", assert_type="always", message="sums", condition=True)
+BROKEN = event("antithesis_assert", assert_type="always", message="sums", condition=False)
+LIBRARY_USER = """#include <string.h>
+int main(int count, char** words) {
+  notify_coverage(1);
+  for (int i = 1; i < count; ++i) fuzz_json_data(words[i], strlen(words[i]));
+  pause();
+}
+"""
+SOCKET_USER = r"""#include <string.h>
+#include <sys/socket.h>
+#include <sys/un.h>
+#include <unistd.h>
+int main(int count, char** words) {
+  struct sockaddr_un place = {AF_UNIX};
+  char said[9];
+  int own = socket(AF_UNIX, SOCK_STREAM, 0);
+  strcpy(place.sun_path, words[1]);
+  if (count == 2)
+    return connect(own, (void*)&place, sizeof place) || write(1, said, read(own, said, 9)) < 0;
+  bind(own, (void*)&place, sizeof place);
+  for (listen(own, 1);;) write(accept(own, 0, 0), "hello\n", 6);
+}
+"""
+
+
 class Antithesis(WithImages):
     def harness(self, setup, last, code):
         folder = "/opt/antithesis/test/v1/orders"
@@ -31,28 +59,24 @@ class Antithesis(WithImages):
                                     "--rate 3 --nemesis none --images harness.tar", code)
 
     def test_templates_run_after_setup_complete_and_their_assertions_are_judged(self):
-        setup = event("antithesis_setup", status="complete")
-        self.assertIn("n1 is db; clients run in workload", self.harness(setup, "true", 0).stderr)
+        self.assertIn("n1 is db; clients run in workload", self.harness(SETUP, "true", 0).stderr)
         self.assertRegex(self.stored("clients.log"), "(?s)ask.*workload.*ask.*served")
-        broken = event("antithesis_assert", assert_type="always", message="sums", condition=False)
-        self.assertIn("sums", self.harness(setup, broken, 1).stdout)
+        self.assertIn("sums", self.harness(SETUP, BROKEN, 1).stdout)
         (self.here / "compose.yaml").unlink()
         self.assertIn("byte for byte", self.run_program("replay", 1).stdout)
         self.run_program("analyze", 1)
 
     def test_with_a_target_a_service_that_has_a_template_is_a_node(self):
-        self.harness(event("antithesis_setup", status="complete"), "true", 0)
+        self.harness(SETUP, "true", 0)
         ended = self.short_test("--nemesis none --images harness.tar")
         self.assertIn("n1 is db; n2 is workload\n", ended.stderr)
 
     def test_a_command_on_a_node_keeps_its_assertions_off_the_failing_disk(self):
-        broken = event("antithesis_assert", assert_type="always", message="sums", condition=False)
-        driver = "#!/bin/sh\necho $ANTITHESIS_SDK_LOCAL_OUTPUT; " + broken.replace(
+        driver = "#!/bin/sh\necho $ANTITHESIS_SDK_LOCAL_OUTPUT; " + BROKEN.replace(
             "$ANTITHESIS_OUTPUT_DIR/sdk.jsonl", "$ANTITHESIS_SDK_LOCAL_OUTPUT")
         save(self.here / "harness.tar", {"tests:1": Image(
             [like_alpine(), {"/opt/antithesis/test/v1/t/parallel_driver_a": driver}])})
-        setup = event("antithesis_setup", status="complete")
-        self.compose({"db": {"image": "tests:1", "run": f"{setup}; {UP}"}})
+        self.compose({"db": {"image": "tests:1", "run": f"{SETUP}; {UP}"}})
         ended = self.run_program("test --compose compose.yaml --env virtual --time-limit 2 "
                                  "--rate 3 --nemesis none --images harness.tar", 1)
         self.assertIn("sums", ended.stdout)
@@ -61,10 +85,65 @@ class Antithesis(WithImages):
     def test_a_harness_that_never_completes_its_setup(self):
         self.assertIn("setup_complete", self.harness("true", "true", 255).stderr)
 
-    def test_images_without_a_template_need_a_target(self):
-        self.compose({"a": {"run": UP}})
-        ended = self.run_with_images("test --compose compose.yaml --env virtual", 254)
-        self.assertIn("--target", ended.stderr)
+    def test_images_that_are_no_harness_need_a_target(self):
+        self.assertIn("--target", self.without_templates({"a": {"run": UP}}, 255).stderr)
+
+    def without_templates(self, services, code, options="--nemesis none", **more):
+        self.compose(services, **more)
+        return self.run_with_images(
+            f"test --compose compose.yaml --env virtual --time-limit 20 --rate 1 {options}", code)
+
+    def test_services_may_be_the_workload_if_they_reach_an_assertion(self):
+        for assertion, code in (("true", 2), (HOLDS, 0), (BROKEN, 1)):
+            self.without_templates({"a": {"run": f"{SETUP}; sleep 15; {assertion}; {UP}"}}, code)
+
+    def test_a_last_command_may_take_minutes(self):
+        self.assertIn("sums", self.harness(SETUP, f"sleep 300; {BROKEN}", 1).stdout)
+
+    def test_the_stub_of_the_library_loses_no_assertion(self):
+        self.write("stub.c", "void fuzz_json_data() {} void notify_coverage() {}")
+        self.write("user.c", LIBRARY_USER)
+        subprocess.run("musl-gcc -w -shared -fPIC stub.c -o libvoidstar.so && "
+                       "musl-gcc -w user.c -L. -lvoidstar -Wl,-rpath,/usr/lib -o user",
+                       shell=True, cwd=self.here, check=True)
+        save(self.here / "linked.tar", {"linked:1": Image([like_alpine(), {
+            "/usr/lib/libvoidstar.so": self.here / "libvoidstar.so",
+            "/bin/user": self.here / "user"}])})
+        lines = [re.search("'(.*)'", one)[1] for one in (SETUP, BROKEN)]
+        ended = self.without_templates({"a": {"image": "linked:1", "command": ["user", *lines]}}, 1,
+                                       "--nemesis none --images linked.tar")
+        self.assertIn('always "sums" was false', ended.stdout)
+
+    def test_a_hook_runs_before_those_that_depend_on_its_service(self):
+        hook = {"command": ["sh", "-c", "sleep 3; echo $$WORD >/shared/mark"],
+                "environment": ["WORD=made"]}
+
+        def services():
+            return {"a": {"run": UP, "post_start": [hook], "volumes": ["shared:/shared"]},
+                    "b": {"run": f"cat /shared/mark; {SETUP}; {HOLDS}; {UP}", "depends_on": ["a"],
+                          "volumes": ["shared:/shared"]}}
+        self.without_templates(services(), 0, volumes={"shared": {}})
+        self.assertEqual(self.said("n2"), ["made"])
+        hook["command"] = "false"
+        self.assertIn("its post_start exited with status 1",
+                      self.without_templates(services(), 255, volumes={"shared": {}}).stderr)
+
+    def test_a_service_that_is_exempt_from_faults_is_no_node(self):
+        for field, name in (("labels", "exclude_from_faults"), ("annotations", "exclude.faults")):
+            ended = self.without_templates({
+                "a": {"run": UP, field: [f"com.antithesis.{name}=kill"]},
+                "b": {"run": f"{SETUP}; {HOLDS}; {UP}", field: {f"com.antithesis.{name}": ""}}}, 0)
+            self.assertIn("n1 is b; n2 is a, a helper", ended.stderr)
+
+    def test_services_share_a_unix_socket_on_a_volume(self):
+        self.write("socket.c", SOCKET_USER)
+        subprocess.run(["musl-gcc", "-w", "socket.c", "-o", "socket"], cwd=self.here, check=True)
+        self.without_templates({
+            "a": {"run": "exec /socket /one/door serve",
+                  "volumes": ["./socket:/socket", "shared:/one"]},
+            "b": {"run": f"sleep 1; /socket /two/door; {SETUP}; {HOLDS}; {UP}",
+                  "volumes": ["./socket:/socket", "shared:/two:ro"]}}, 0, volumes={"shared": {}})
+        self.assertEqual(self.said("n2"), ["hello"])
 
 
 class Shop(WithImages):

@@ -126,7 +126,7 @@ TEST_F(TestCommands, ADriverThatIsStoppedRulesOutFinally) {
 TEST_F(TestCommands, AFinalCommandWithoutAnOutcomeLeavesTheVerdictOpen) {
   add("parallel_driver_buy", "sleep 1");
   add("eventually_serves", "exec sleep 1000");
-  EXPECT_THAT(test().out, HasSubstr("UNKNOWN: eventually_serves: not finished after 60 s"));
+  EXPECT_THAT(test().out, HasSubstr("UNKNOWN: eventually_serves: not finished after 600 s"));
 }
 
 TEST_F(TestCommands, MistakesInTheFolderAreNamed) {

@@ -23,10 +23,8 @@ inline constexpr FieldTable kServiceFields = {
         "command configs container_name depends_on deploy domainname entrypoint env_file "
         "environment extends extra_hosts group_add healthcheck hostname image links network_mode "
         "networks platform ports profiles restart scale secrets stdin_open stop_grace_period "
-        "stop_signal tmpfs tty user volumes working_dir",
-    .ignored =
-        "annotations attach build develop expose init label_file labels logging pull_policy "
-        "pull_refresh_after",
+        "stop_signal tmpfs tty user volumes working_dir annotations labels post_start",
+    .ignored = "attach build develop expose init label_file logging pull_policy pull_refresh_after",
     .noted =
         "blkio_config cap_add cap_drop cgroup cgroup_parent cpu_count cpu_percent cpu_period "
         "cpu_quota cpu_rt_period cpu_rt_runtime cpu_shares cpus cpuset dns dns_opt dns_search "
@@ -34,8 +32,8 @@ inline constexpr FieldTable kServiceFields = {
         "oom_kill_disable oom_score_adj pids_limit privileged read_only runtime security_opt "
         "shm_size storage_opt sysctls ulimits userns_mode",
     .refused =
-        "credential_spec device_cgroup_rules devices external_links gpus ipc models pid post_start "
-        "pre_start pre_stop provider use_api_socket uts volumes_from"};
+        "credential_spec device_cgroup_rules devices external_links gpus ipc models pid pre_start "
+        "pre_stop provider use_api_socket uts volumes_from"};
 
 inline constexpr FieldTable kDeployFields = {
     .used = "replicas restart_policy",
@@ -45,6 +43,8 @@ inline constexpr FieldTable kRestartFields = {.used = "condition",
                                               .noted = "delay max_attempts window"};
 inline constexpr FieldTable kHealthFields = {
     .used = "disable interval retries start_interval start_period test timeout"};
+inline constexpr FieldTable kHookFields = {
+    .used = "command environment", .noted = "privileged user", .refused = "working_dir"};
 inline constexpr FieldTable kDependencyFields = {.used = "condition required",
                                                  .ignored = "restart"};
 inline constexpr FieldTable kEnvFileFields = {.used = "path required", .refused = "format"};

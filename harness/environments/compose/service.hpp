@@ -26,6 +26,12 @@ struct Mount {
 enum class Condition : std::uint8_t { started, healthy, completed };
 enum class Restart : std::uint8_t { never, on_failure, always };
 
+// This command runs beside the service's program, with these further variables.
+struct Hook {
+  std::vector<std::string> command;
+  std::map<std::string, std::string> environment;
+};
+
 struct Service {
   std::string name;
   std::string image;
@@ -42,12 +48,14 @@ struct Service {
   std::vector<Mount> mounts;
   std::map<std::string, Condition> depends_on;
   images::HealthCheck health;
+  std::vector<Hook> post_start;
   Restart restart = Restart::never;
   int replicas = 1;
   std::string stop_signal;  // as it is written; empty: the image's
   Duration stop_grace_period = 10 * kSecond;
   bool keeps_input_open = false;  // stdin_open or tty
   bool publishes_ports = false;
+  bool is_spared = false;       // A label or an annotation for Antithesis exempts it from faults.
   bool ends_by_itself = false;  // No file says this: a trial has shown that it is a job.
 };
 

@@ -150,6 +150,28 @@ void read_input(FieldReader& fields, std::span<const Layer> layers, Service& ser
   }
 }
 
+void read_hooks(FieldReader& fields, const YamlNode& hooks, Service& service) {
+  for (const YamlNode& node : fields.list(hooks)) {
+    fields.check_fields(node, kHookFields, "post_start.");
+    Hook& hook = service.post_start.emplace_back();
+    hook.command = read_command(fields, node["command"]).value_or(hook.command);
+    if (hook.command.empty()) fields.refuse(node, "a hook needs a command");
+    for (const YamlNode& entry : fields.entries(node["environment"], "=")) {
+      if (!entry.is_null()) hook.environment[entry.key] = fields.text(entry);
+    }
+  }
+}
+
+// The value may name single faults. A service gets all of ours or none, so any of them counts.
+void read_exemption(FieldReader& fields, const YamlNode& labels, Service& service) {
+  for (const YamlNode& entry : fields.entries(labels, "=")) {
+    if (!is_among(entry.key, "com.antithesis.exclude.faults com.antithesis.exclude_from_faults"))
+      continue;
+    const std::string faults = fields.text(entry);
+    service.is_spared = !faults.empty() && !is_among(faults, "none false");
+  }
+}
+
 }  // namespace
 
 const YamlNode& last_value(std::span<const Layer> layers, std::string_view key,
@@ -172,6 +194,8 @@ void read_service(Reading& reading, std::span<const Layer> layers, Service& serv
     for (const std::string& group : fields.texts(node["group_add"]))
       service.groups.push_back(group);
     read_mounts(reading, layer, service);
+    read_hooks(fields, node["post_start"], service);
+    for (const char* key : {"labels", "annotations"}) read_exemption(fields, node[key], service);
     if (!node["ports"].children.empty()) service.publishes_ports = true;
   }
   const YamlNode& platform = last_value(layers, "platform");

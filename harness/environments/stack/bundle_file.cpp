@@ -50,6 +50,11 @@ void visit_fields(compose_spec::Mount& mount, const auto& visit) {
   visit("confidential", mount.is_secret);
 }
 
+void visit_fields(compose_spec::Hook& hook, const auto& visit) {
+  visit("command", hook.command);
+  visit("environment", hook.environment);
+}
+
 void visit_fields(compose_spec::Service& service, const auto& visit) {
   visit("name", service.name);
   visit("image", service.image);
@@ -72,6 +77,8 @@ void visit_fields(compose_spec::Service& service, const auto& visit) {
   visit("stop-grace-period-ns", service.stop_grace_period);
   visit("keeps-input-open", service.keeps_input_open);
   visit("ends-by-itself", service.ends_by_itself);
+  visit("post-start", service.post_start);
+  visit("spared", service.is_spared);
 }
 
 void visit_fields(Bundle& bundle, const auto& visit) {
@@ -179,6 +186,8 @@ bool is_sound(const Bundle& bundle) {
   for (const compose_spec::Service& service : bundle.project.services) {
     if (!bundle.images.contains(service.image)) return false;
     if (service.replicas < 1 || service.replicas > kMaxReplicas) return false;
+    if (std::ranges::any_of(service.post_start, [](auto& hook) { return hook.command.empty(); }))
+      return false;
     for (const compose_spec::Mount& mount : service.mounts) {
       const bool is_bind = mount.kind == compose_spec::Mount::Kind::bind;
       if (!is_bind && mount.source.find('/') != std::string::npos) return false;

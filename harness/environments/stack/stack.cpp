@@ -28,20 +28,22 @@ bool is_job(const Bundle& bundle, const std::string& name) {
 
 Roles with_defaults(const Bundle& bundle, Roles roles) {
   Names lasting;
+  Names exposed;  // They last, and may get faults.
   for (const Service& service : bundle.project.services) {
     if (service.name != roles.client && !service.ends_by_itself && !is_job(bundle, service.name)) {
       lasting.push_back(service.name);
+      if (!service.is_spared) exposed.push_back(service.name);
     }
   }
   const auto runs_commands = [&](const std::string& name) {
     return roles.runs_templates && bundle.commands.contains(name);
   };
   if (roles.nodes.empty()) {
-    for (const std::string& name : lasting) {
+    for (const std::string& name : exposed) {
       if (!runs_commands(name)) roles.nodes.push_back(name);
     }
   }
-  if (roles.nodes.empty()) roles.nodes = lasting;
+  if (roles.nodes.empty()) roles.nodes = exposed;
   for (const std::string& name : lasting) {
     const bool is_node = std::ranges::count(roles.nodes, name) > 0;
     if (roles.client.empty() && !is_node && runs_commands(name)) roles.client = name;
@@ -66,7 +68,8 @@ Result<void> check_roles(const Bundle& bundle, const Roles& roles) {
       return Error{fmt::format("the service {} cannot be a node: others wait for its end", name)};
     }
   }
-  if (roles.nodes.empty()) return Error{"no service is left to be a node"};
+  if (roles.nodes.empty())
+    return Error{"no service is left to be a node; name the nodes with --containers"};
   return {};
 }
 

@@ -43,9 +43,10 @@ struct Roles {
   bool runs_templates = false;             // The test commands of the images are the workload.
 };
 
-// By default all services are nodes, except for the client, the jobs, and those whose test commands
-// are run. The first of the latter is the default client. Upgrades are for the nodes with one
-// image: the first that differs from an upgrade at most by its tag, or else that of the first node.
+// By default all services are nodes, except for the client, the jobs, those that are spared, and
+// those whose test commands are run. The first of the latter is the default client. Upgrades are
+// for the nodes with one image: the first that differs from an upgrade at most by its tag, or else
+// that of the first node.
 Result<Stack> lay_out(Bundle bundle, const Roles& given);
 
 std::string address_text(std::uint32_t address);

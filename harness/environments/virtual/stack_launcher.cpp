@@ -106,6 +106,7 @@ Result<void> StackLauncher::start_member(Member& member) {
   environment_.note(id, fmt::format("it is the service {}, with the image {} ({})",
                                     member.host->name, member.image, image.digest));
   environment_.deaths_.erase(id);
+  member.has_started |= member.host->service.post_start.empty();
   return environment_.launch(id, std::move(argv));
 }
 
@@ -130,12 +131,12 @@ bool StackLauncher::may_start(const Member& member) const {
     const auto need = needs.find(other.host->service.name);
     if (need == needs.end()) return true;
     if (need->second == Condition::completed) return other.has_completed();
-    return other.started != kNever && (need->second == Condition::started || other.is_healthy);
+    return other.has_started && (need->second == Condition::started || other.is_healthy);
   });
 }
 
 bool StackLauncher::is_up(const Member& member) const {
-  if (member.started == kNever) return false;
+  if (!member.has_started) return false;
   if (member.ended != kNever) return !member.is_restarted();
   return member.is_healthy || health_of(member).command.empty();
 }
@@ -174,11 +175,27 @@ Result<void> StackLauncher::keep_starting(Member& member) {
                                               : " while the services were started"));
 }
 
+// Compose runs them only when it starts a service itself, and not after a crash.
+Task<Result<void>> StackLauncher::run_hooks() {
+  Result<void> done;  // named: g++ 12 takes the temporary for uninitialized
+  for (auto& [id, member] : members_) {
+    if (member.started == kNever || std::exchange(member.has_started, true)) continue;
+    for (const compose_spec::Hook& hook : member.host->service.post_start) {
+      ProgramStart start{id, hook.command, {hook.environment.begin(), hook.environment.end()}};
+      const std::string why = co_await why_failed(std::move(start), kMaxStart, "post_start");
+      if (why.empty()) continue;
+      done = failure_of(member, "cannot start: " + why);
+      co_return done;
+    }
+  }
+  co_return done;
+}
+
 Task<Result<void>> StackLauncher::check_health(Member& member) {
   const stack::Health health = health_of(member);
   Clock& clock = environment_.clock();
-  Result<void> done;  // named: g++ 12 takes the temporary for uninitialized
-  if (is_up(member) || member.started == kNever || member.ended != kNever ||
+  Result<void> done;  // named: as above
+  if (is_up(member) || !member.has_started || member.ended != kNever ||
       clock.now() < member.next_check) {
     co_return done;
   }
@@ -213,6 +230,7 @@ Task<Result<void>> StackLauncher::begin_with(std::vector<std::string> /*images*/
       if (done) done = keep_starting(member);
       if (done) done = co_await check_health(member);
     }
+    if (done) done = co_await run_hooks();
     const auto is_late = [this](const auto& entry) { return !is_up(entry.second); };
     const auto late = std::ranges::find_if(members_, is_late);
     if (!done || late == members_.end()) break;
@@ -244,7 +262,8 @@ Task<std::set<std::string>> StackLauncher::find_jobs(std::set<std::string> candi
   Clock& clock = environment_.clock();
   Time deadline = clock.now() + kMaxStart;
   for (bool goes_on = true; goes_on && clock.now() < deadline;) {
-    bool has_failed = false;  // The test itself reports that.
+    const Result<void> hooked = co_await run_hooks();
+    bool has_failed = !hooked;  // The test itself reports that.
     bool is_undecided = false;
     bool have_all_started = true;
     for (auto& [id, member] : members_) {
@@ -299,18 +318,20 @@ bool StackLauncher::has_health_check(NodeId node) const {
 }
 
 Task<std::string> StackLauncher::why_unhealthy(NodeId node) {
-  constexpr std::size_t kMaxShown = 200;
   const stack::Health health = health_of(at(node));
-  if (health.command.empty()) co_return "";
-  ProgramStart check;
-  check.host = node;
-  check.argv = health.command;
+  return why_failed({node, health.command}, health.timeout, "healthcheck");
+}
+
+Task<std::string> StackLauncher::why_failed(ProgramStart start, Duration timeout,
+                                            const char* field) {
+  constexpr std::size_t kMaxShown = 200;
+  if (start.argv.empty()) co_return "";
   const Result<Finished> finished = co_await run_command(
-      *environment_.powers().programs, environment_.clock(), std::move(check), health.timeout);
-  if (!finished) co_return "its healthcheck failed: " + finished.error().message;
+      *environment_.powers().programs, environment_.clock(), std::move(start), timeout);
+  if (!finished) co_return fmt::format("its {} failed: {}", field, finished.error().message);
   if (finished->status == 0) co_return "";
   const std::string said(trimmed(finished->errors.empty() ? finished->output : finished->errors));
-  co_return fmt::format("its healthcheck {}{}{}", describe_exit_status(finished->status),
+  co_return fmt::format("its {} {}{}{}", field, describe_exit_status(finished->status),
                         said.empty() ? "" : ": ", printable(said.substr(0, kMaxShown)));
 }
 
@@ -328,7 +349,8 @@ Task<Result<void>> StackLauncher::await_setup() {
     }
     if (done && clock.now() >= deadline) {
       done = Error{fmt::format(
-          "no service has reported setup_complete after {} s, so no test command was started",
+          "no service has reported setup_complete after {} s; if this is no harness for "
+          "Antithesis, say with --target how clients talk to the services",
           to_seconds(kMaxSetup))};
     }
     co_await sleep_until(clock, clock.now() + kLookAtServices);

@@ -50,6 +50,7 @@ class StackLauncher final : public ServicePower, private ProgramPower {
     std::string image;
     ProgramStart command = {};  // What it lacks comes from the service and the image.
     Time started = kNever;
+    bool has_started = false;  // It was started, and its hooks have run.
     Time ended = kNever;  // when its end was seen
     std::string end = {};
     int restarts = 0;
@@ -75,6 +76,9 @@ class StackLauncher final : public ServicePower, private ProgramPower {
   bool is_up(const Member& member) const;
   bool look_at_end(Member& member);  // Returns true if it has ended just now.
   Result<void> keep_starting(Member& member);
+  Task<Result<void>> run_hooks();
+  // Runs the command of a field, if there is one. Returns an empty text if it succeeds.
+  Task<std::string> why_failed(ProgramStart start, Duration timeout, const char* field);
   Task<Result<void>> check_health(Member& member);
   void watch_helpers();
   bool has_printed(NodeId host, const std::vector<std::string>& texts);

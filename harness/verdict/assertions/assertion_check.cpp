@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "harness/core/assertion_mark.hpp"
+#include "harness/core/test_commands.hpp"
 #include "harness/core/tools/utf8.hpp"
 #include "harness/verdict/assertions/properties.hpp"
 #include "harness/verdict/conclusion.hpp"
@@ -45,6 +46,15 @@ std::string why_assertions_are_missing(const History& history) {
   return "";
 }
 
+// A harness for Antithesis needs no test commands. Then only its assertions can show anything.
+bool has_tested_nothing(const History& history, const Properties& properties) {
+  const auto asks_ready = [](const Op& op) { return op.f == test_commands::kNodesReady; };
+  const auto is_work = [&](const Op& op) { return !op.is_nemesis() && !asks_ready(op); };
+  const auto counts = [](const auto& one) { return one.second.is_reached || one.second.is_broken; };
+  return std::ranges::any_of(history, asks_ready) && std::ranges::none_of(history, is_work) &&
+         std::ranges::none_of(properties.all(), counts);
+}
+
 Finding finding_of(const Property& broken) {
   Finding finding{run_kind::kBrokenAssertion,
                   sentence(broken),
@@ -68,6 +78,11 @@ std::optional<Report> check_assertions(const History& history, std::vector<std::
   Properties properties;
   for (const Op& op : history) properties.see(op);
   std::string missing = why_assertions_are_missing(history);
+  if (missing.empty() && has_tested_nothing(history, properties)) {
+    return conclude("assertions", {},
+                    {{DoubtKind::too_little_tested,
+                      "no test command has run, and no service has reached an assertion"}});
+  }
   if (properties.all().empty()) {
     if (!missing.empty()) notes.push_back(std::move(missing));  // most programs have none
     return std::nullopt;

@@ -20,7 +20,7 @@ struct CommandRuns {
   std::function<Task<std::string>()> why_not_ready;
   Time end = 0;                   // of the main phase: drivers and `anytime_` commands stop then,
   Duration least = 10 * kSecond;  // but not before they have had so long
-  Duration patience = 60 * kSecond;  // with the commands that run before and after that phase
+  Duration patience = 600 * kSecond;  // with the commands that run before and after that phase
   int starts = 0;
   bool has_stopped_driver = false;
 };

@@ -110,13 +110,15 @@ Reply make_pair(Supervisor& supervisor, Thread& thread) {
   return made;
 }
 
-Reply bind(Supervisor& /*supervisor*/, Thread& thread, Socket& socket) {
+Reply bind(Supervisor& supervisor, Thread& thread, Socket& socket) {
   auto address = address_at(thread, thread.tracee.argument(1), thread.tracee.argument(2));
   if (!address) return -EINVAL;
   if (address->is_ipv6 && !socket.speaks_ipv6) return -EAFNOSUPPORT;
   if (!address->path.empty() && address->path[0] != '\0') {  // there is to be a file
     const long bound = thread.tracee.carry_out();
     if (bound < 0) return bound;
+    for (auto& [host, path] : supervisor.files.roots.paths_on_others(socket.host(), address->path))
+      socket.be_reached_from(host, std::move(path));
   }
   return socket.bind(std::move(*address));
 }

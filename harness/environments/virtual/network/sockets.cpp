@@ -125,11 +125,21 @@ std::uint32_t Exchange::ip_for(NodeId host, const Address& peer) const {
   return peer.ip == 0 || is_loopback(peer.ip) ? kLoopback : ip_of(host);
 }
 
+void Exchange::share(Socket& socket, NodeId host, std::string path) {
+  const Place place{host, socket.transport(), {.path = std::move(path)}};
+  bound_[place].push_back(&socket);
+  shared_.emplace(&socket, place);
+}
+
 void Exchange::release(Socket& socket) {
-  const auto found = bound_.find({socket.host(), socket.transport(), socket.bound()});
-  if (found == bound_.end()) return;
-  std::erase(found->second, &socket);
-  if (found->second.empty()) bound_.erase(found);
+  const auto leave = [&](const Place& place) {
+    const auto found = bound_.find(place);
+    if (found == bound_.end()) return;
+    std::erase(found->second, &socket);
+    if (found->second.empty()) bound_.erase(found);
+  };
+  leave({socket.host(), socket.transport(), socket.bound()});
+  while (const auto further = shared_.extract(&socket)) leave(further.mapped());
 }
 
 sim::Network::Delays Exchange::delays(NodeId from, NodeId to, std::size_t bytes) {

@@ -115,6 +115,8 @@ class Exchange {
   Socket* find(NodeId host, Transport transport, const Address& address,
                const Address& sender) const;
   long bind(Socket& socket, Address& address);  // gives a port if there is none
+  // Lets another host reach a Unix socket by that path, as if it were one of its own.
+  void share(Socket& socket, NodeId host, std::string path);
   // The host's address, as who is at `peer` sees it.
   std::uint32_t ip_for(NodeId host, const Address& peer) const;
   void release(Socket& socket);
@@ -195,6 +197,7 @@ class Exchange {
   std::map<NodeId, std::uint32_t> ips_;
   std::int64_t round_ = -1;  // whose chance the links have
   std::map<Place, std::vector<Socket*>> bound_;
+  std::multimap<const Socket*, Place> shared_;  // These are further places of bound sockets.
   std::map<NodeId, std::uint16_t> next_ports_;
   std::set<NodeId> without_power_;
   std::vector<std::weak_ptr<Stream>> connections_;  // each end, even if its program has closed it
@@ -216,6 +219,9 @@ class Socket : public File {
   std::uint32_t mode() const override;
 
   virtual long bind(Address address);
+  void be_reached_from(NodeId host, std::string path) {
+    exchange_.share(*this, host, std::move(path));
+  }
   virtual long connect(const Address& address) = 0;
   virtual long send(const Message& message) = 0;
   virtual long receive(Received& to, std::size_t most, bool only_look) = 0;  // of packets one

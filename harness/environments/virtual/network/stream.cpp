@@ -183,7 +183,7 @@ std::shared_ptr<Stream> Stream::open_door() {
   const NodeId host = other_host();
   auto* const listener = static_cast<Stream*>(exchange_.find(host, transport_, peer_, local_));
   if (listener == nullptr) return nullptr;
-  auto accepted = std::make_shared<Stream>(exchange_, host, transport_);
+  auto accepted = std::make_shared<Stream>(exchange_, listener->host(), transport_);
   accepted->local_ = peer_;
   accepted->peer_ = local_;
   accepted->state_ = State::connected;

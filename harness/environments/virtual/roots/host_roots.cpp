@@ -17,6 +17,9 @@
 #include "harness/environments/virtual/world_folders.hpp"
 
 namespace faultline::virtual_time {
+
+extern const std::string_view kSdkLibrary;  // sdk_library.cpp, as it was built
+
 namespace {
 
 namespace fs = std::filesystem;
@@ -56,6 +59,17 @@ void write_system_files(const std::string& root, const std::string& hostname,
                                                        {"/dev/stderr", "/proc/self/fd/2"},
                                                        {"/etc/mtab", "/proc/mounts"}};
   for (const auto& [path, target] : links) fs::create_symlink(target, free_name_in(root, path));
+}
+
+// The library may come from the image or from a bind mount, so ours is mounted on top of it.
+void replace_sdk_library(HostRoot& root) {
+  const std::string path =
+      images::resolve_in(root.place, "/usr/lib/libvoidstar.so", images::LastLink::followed);
+  if (!fs::exists(root.place + path) && std::ranges::count(root.parts, path, &Part::target) == 0)
+    return;
+  const std::string ours = fmt::format("{}/.libvoidstar.so", kVolumes);
+  std::ofstream(ours, std::ios::binary) << kSdkLibrary;
+  root.parts.push_back({ours, path});
 }
 
 // Returns the name of the folder in which a mount's files are. Hosts share it if it is the same.
@@ -150,6 +164,7 @@ HostRoot make_root(const stack::Stack& stack, const stack::ServiceHost& host, st
     }
     if (mount.kind == compose_spec::Mount::Kind::bind) root.code += " " + part.source + part.target;
   }
+  replace_sdk_library(root);
   std::ranges::stable_sort(root.parts, {}, &Part::target);
 
   const Login login =
@@ -258,6 +273,21 @@ void HostRoots::use(NodeId host, const std::string& image,
 std::shared_ptr<const HostRoot> HostRoots::of(NodeId host) const {
   const auto found = in_use_.find(host);
   return found == in_use_.end() ? nullptr : found->second;
+}
+
+std::vector<std::pair<NodeId, std::string>> HostRoots::paths_on_others(
+    NodeId host, const std::string& path) const {
+  std::vector<std::pair<NodeId, std::string>> paths;
+  const Part* const own = of(host) ? of(host)->volume_of(path) : nullptr;
+  if (own == nullptr) return paths;
+  const std::string file = own->source + path.substr(own->target.size());
+  for (const auto& [other, root] : in_use_) {
+    for (const Part& part : root->parts) {
+      if (other != host && part.is_mounted && is_at_or_below(file, part.source))
+        paths.emplace_back(other, part.target + file.substr(part.source.size()));
+    }
+  }
+  return paths;
 }
 
 std::vector<std::string> HostRoots::own_volumes(NodeId node) const {

@@ -30,6 +30,9 @@ class HostRoots {
   std::shared_ptr<const HostRoot> of(NodeId host) const;  // null: it has the machine's files
   bool is_node(NodeId host) const { return host != kClients && host < nodes_; }
 
+  // Returns the paths by which other hosts know a file that this host has on a volume.
+  std::vector<std::pair<NodeId, std::string>> paths_on_others(NodeId host,
+                                                              const std::string& path) const;
   // Returns the folders of the disk to which this node writes, and no other host.
   std::vector<std::string> own_volumes(NodeId node) const;
 
