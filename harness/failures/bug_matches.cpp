@@ -249,11 +249,16 @@ Result<BugMatches> match_known_bugs(const TestPlan& plan, const std::string& ver
   if (!bugs) return bugs.error();
   std::vector<BugMatch> all;
   NameSet possible;
+  std::vector<std::pair<std::string, NameSet>> unnamed;  // a reason, and the bugs that it fits
   const std::vector<Release> releases = releases_in(version, plan);
   for (const Report& check : report.parts) {
     for (const Finding& finding : check.findings) {
       const FindingTraits traits(plan, *target, history, check, finding, run);
-      for (BugMatch& match : matches_of(*bugs, releases, traits, possible)) {
+      NameSet fitting;
+      std::vector<BugMatch> matches = matches_of(*bugs, releases, traits, fitting);
+      possible.insert(fitting.begin(), fitting.end());
+      if (matches.empty()) unnamed.emplace_back(finding.reason, std::move(fitting));
+      for (BugMatch& match : matches) {
         match.kind = finding.kind;
         const auto known = std::ranges::find(all, match.name, &BugMatch::name);
         if (known != all.end()) known->reasons.push_back(finding.reason);
@@ -265,6 +270,11 @@ Result<BugMatches> match_known_bugs(const TestPlan& plan, const std::string& ver
         }
       }
     }
+  }
+  // A finding that fits several bugs belongs to the one that the rest of the run has shown.
+  for (const auto& [reason, fitting] : unnamed) {
+    if (all.size() == 1 && fitting.contains(all.front().name))
+      all.front().reasons.push_back(reason);
   }
   std::stable_partition(all.begin(), all.end(), [](const BugMatch& one) { return one.is_certain; });
   for (const BugMatch& match : all) possible.erase(match.name);

@@ -171,6 +171,16 @@ class FindingWords(ScratchTarget):
         test = "test --target kv --env virtual --nemesis none --time-limit 1 --rate 10"
         self.assertIn("may be #0", self.run_program(test, 1).stdout)
 
+    def test_a_finding_that_fits_several_bugs_counts_for_the_one_that_its_run_shows(self) -> None:
+        self.need_virtual_time()
+        panic = r"echo up; printf 'panic: %s\n\ngoroutine 1 [running]:\n' $(echo $0 | tr 12 ab)"
+        self.describe(nodes=2, env="virtual", start=["sh", "-c", panic + "; sleep 999", "{number}"])
+        self.list_bugs({"identities": ["panic: *"]}, {"identities": ["panic: b*"]})
+        self.run_program("campaign --target kv --nemesis none --time-limit 1 --seeds 1 --dir c", 1)
+        journal = (self.here / "c/campaign.jsonl").read_text().splitlines()
+        findings = next(one["findings"] for one in map(json.loads, journal) if "findings" in one)
+        self.assertEqual([one.get("known-bugs") for one in findings], [["#0"], ["#0"]])
+
     def test_a_crash_names_the_only_bug_that_its_own_log_points_at(self) -> None:
         self.op(0, "write", 1)
         self.op("nemesis", "died", ["n1", "was ended by signal 11"], key=None)
