@@ -112,6 +112,7 @@ void choose_versions(TestPlan& plan, const TargetEntry& target, const Fields& gi
     throw UsageError(fmt::format("--nemesis: without upgrade, no node would get version {}",
                                  printable(plan.versions.back())));
   }
+  if (given.contains("--nemesis")) require<UsageError>(check_random_upgrades(plan));
   // The faults that a seed draws depend on what the target can do, so its programs must be there.
   TestPlan programs_only = plan;
   programs_only.data.clear();

@@ -29,14 +29,9 @@ bool excludes_membership(const TestPlan& plan) {
   return built_in == targets().end() || built_in->program == nullptr;
 }
 
-Result<void> check_plan_versions(const TestPlan& plan, const TargetEntry& target) {
+Result<void> check_plan_versions(const TargetEntry& target) {
   if (target.prepare_versions == nullptr) {
     return Error{fmt::format("--versions: {} has only one version", target.name)};
-  }
-  if (excludes_membership(plan) && std::ranges::count(plan.nemeses, "membership") > 0) {
-    return Error{
-        "--versions: the members of a real system are not changed during an upgrade; "
-        "leave out the nemesis membership"};
   }
   return {};
 }
@@ -85,9 +80,18 @@ bool forbids_stale_reads(const TestPlan& plan) {
 
 Result<void> check_upgrade_plan(const TestPlan& plan, const TargetEntry& target) {
   Result<void> fits;
-  if (!plan.versions.empty()) fits = check_plan_versions(plan, target);
+  if (!plan.versions.empty()) fits = check_plan_versions(target);
   if (fits && (plan.keep_data || !plan.data.empty())) fits = check_plan_data(plan, target);
   return fits;
+}
+
+Result<void> check_random_upgrades(const TestPlan& plan) {
+  if (plan.has_steps() || !excludes_membership(plan) ||
+      std::ranges::count(plan.nemeses, "membership") == 0)
+    return {};
+  return Error{
+      "--versions: the members of a real system are not changed at random during an upgrade; leave "
+      "out the nemesis membership, or write a scenario"};
 }
 
 std::vector<std::string> default_versions(const TestPlan& plan, const TargetEntry& target) {

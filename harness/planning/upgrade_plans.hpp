@@ -14,6 +14,9 @@ bool forbids_stale_reads(const TestPlan& plan);
 // Returns an error that names the option which does not fit the rest of the plan.
 Result<void> check_upgrade_plan(const TestPlan& plan, const TargetEntry& target);
 
+// Returns an error if random faults would both change the members and upgrade them.
+Result<void> check_random_upgrades(const TestPlan& plan);
+
 // Returns the versions of a plan that names none: all of the target's, if the plan has the nemesis
 // `upgrade` or a bug that needs it.
 std::vector<std::string> default_versions(const TestPlan& plan, const TargetEntry& target);
