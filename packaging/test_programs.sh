@@ -7,7 +7,7 @@ developer_packages="ccache git clang-format clang-tidy shellcheck flake8 mypy"
 # The core tests need none of these.
 test_packages="python3-jsonschema python3-yaml python3-selenium chromium chromium-driver \
 openssh-client nftables iptables iproute2 procps sudo musl-tools unzip libarchive-tools curl \
-python3-pip python3-venv fish ksh tcsh zsh groff-base $developer_packages"
+python3-grpcio python3-pip python3-venv fish ksh tcsh zsh groff-base $developer_packages"
 
 # Prints the packages of those programs that the machine may have from elsewhere, and has not.
 absent_tools() {
