@@ -16,6 +16,7 @@ faultline_library(faultline_api COLD SOURCES
   compare/quiet.cpp
   compare/read_choice.cpp
   compare/readings.cpp
+  compare/server_errors.cpp
   compare/versions.cpp
   connections.cpp
   draw/arguments.cpp
@@ -34,6 +35,7 @@ target_compile_options(faultline_api PRIVATE $<$<CXX_COMPILER_ID:GNU>:-Wno-misma
 
 faultline_library(faultline_twin COLD SOURCES
   twin/episodes.cpp
+  twin/failing_calls.cpp
   twin/likeness.cpp
   twin/order_search.cpp
   twin/order_tree.cpp

@@ -188,6 +188,13 @@ std::string describe(const Anomaly& anomaly) {
                        excerpt_from(request_of(anomaly)), to_seconds(second.time - first.time),
                        when, excerpt_from(second.value));
   }
+  if (kind == kFailingCall) {
+    return fmt::format(
+        "{} worked before a fault, and then failed for {:.0f} s although all nodes "
+        "were ready ({})",
+        excerpt_from(request_of(anomaly)), to_seconds(second.time - first.time),
+        excerpt_from(second.value + " " + std::string(trimmed(second.answer))));
+  }
   const auto same = static_cast<std::size_t>(std::ranges::mismatch(first.value, second.value).in1 -
                                              first.value.begin());
   const std::size_t begin = same < kMaxExcerpt / 2 ? 0 : same - kMaxExcerpt / 4;

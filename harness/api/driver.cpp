@@ -79,7 +79,11 @@ class Driver final : public ApiDriver {
 
   Gen last_comparisons() override {
     gen::Gens phases;
-    if (comparer_.needs_barrier()) {
+    // This comes first, since a restart may cure such a call.
+    const bool retries = comparer_.has_failing_calls();
+    if (retries)
+      phases.push_back(gen::nemesis(gen::once(invocation(kCompareAnswers, kErrorsOccasion))));
+    if (retries || comparer_.needs_barrier()) {
       const Gen writes = gen::numbered(
           [this](const Context& context, std::int64_t) { return mix_.draw_write(context.rng()); });
       phases.push_back(gen::time_limit(

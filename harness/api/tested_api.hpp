@@ -23,7 +23,16 @@ struct FixedArgument {
   std::optional<ShapeId> shape;  // Without one, the argument is never sent.
 };
 
+// A field of a successful answer that says that the call has failed all the same.
+struct FailureField {
+  std::string pointer;
+  std::optional<Json> unless = {};  // It means success. By default, any empty value or 0 does.
+};
+// A call that has failed in that way gets this status.
+inline constexpr const char* kStatusOfFailure = "error";
+
 struct TestedApi : Api {
+  std::optional<FailureField> failure;
   std::vector<FixedArgument> fixed;
   std::map<std::string, Reply::Kind> statuses;  // These replace the usual meanings.
   NoiseRules noise;

@@ -21,7 +21,9 @@ inline const Symbol kRefusedCall = Symbol::of("refused-call");
 // This operation of the controller compares the answers of the reads. Its value begins with one of
 // kOccasions, which says what is done to the cluster between two rounds of reads.
 inline const Symbol kCompareAnswers = Symbol::of("compare-answers");
-inline constexpr const char* kOccasions = "nodes leaders restart snapshot twin";
+inline constexpr const char* kOccasions = "nodes leaders restart snapshot errors twin";
+// This occasion only repeats the writes that have worked before a fault, and now get errors.
+inline constexpr const char* kErrorsOccasion = "errors";
 // This occasion compares nothing at once. After the run, a healthy twin repeats the calls before
 // it.
 inline constexpr const char* kTwinOccasion = "twin";
@@ -31,6 +33,7 @@ inline constexpr std::size_t kMaxReadsOfWrites = 12;
 // These are the kinds of its findings.
 inline constexpr const char* kDifferentAnswers = "different-answers";
 inline constexpr const char* kUnansweredCall = "unanswered-call";
+inline constexpr const char* kFailingCall = "failing-call";
 inline constexpr const char* kUnexplainedAnswer = "unexplained-answer";
 // This fact of its check has [name, successes, attempts] for each call.
 inline constexpr const char* kCallCounts = "api_calls";

@@ -275,6 +275,7 @@ class ApiTrial {
 
   void report_comparisons() {
     std::int64_t answers = 0;
+    bool has_data = false;
     std::set<std::string> occasions;
     std::map<std::string, std::vector<std::string>> noise;  // by its reason
     for (const std::string& field : setup_.api->noise.varies)
@@ -285,6 +286,7 @@ class ApiTrial {
       const std::optional<api::Outcome> outcome = api::Outcome::of(event);
       if (!outcome) continue;
       answers += outcome->answers;
+      has_data |= outcome->has_data;
       for (const auto& [field, why] : outcome->noise)
         noise[why].push_back(field.starts_with("* ") ? field.substr(2) : field);
       if (event.error.empty()) {
@@ -307,6 +309,12 @@ class ApiTrial {
                              fmt::format("{} answers ({})", answers, fmt::join(occasions, ", ")),
                              "at least one read must be answered, and must not be in \"varies\"",
                              true});
+    if (answers == 0 || has_data) return;
+    rows_.add(local::Finding{
+        "api effects", false, "no read has shown the effect of a write",
+        R"(if answers report errors in their body, name that field in "failure"; otherwise check )"
+        R"("headers" and "arguments")",
+        true});
   }
 
   // A call gets one row for each list that its fields would belong in.

@@ -24,7 +24,8 @@ class SignVocabulary {
       : kinds_(kinds::kOfCheckers.begin(), kinds::kOfCheckers.end()), events_(target.own_faults) {
     kinds_.insert(kinds_.end(), run_kind::kAll.begin(), run_kind::kAll.end());
     kinds_.emplace_back("check-failed");  // A folder's own checker reports this kind.
-    kinds_.insert(kinds_.end(), {kDifferentAnswers, kUnansweredCall, kUnexplainedAnswer});
+    kinds_.insert(kinds_.end(),
+                  {kDifferentAnswers, kUnansweredCall, kFailingCall, kUnexplainedAnswer});
     for (const WorkloadEntry& each : workloads()) workloads_.emplace_back(each.name);
     for (const OwnWorkload& each : target.own_workloads) workloads_.emplace_back(each.name);
     for (const Setting& setting : target.settings) {

@@ -183,7 +183,9 @@ std::string missing_promise(const scenario::Scenario& scenario, const TestPlan& 
     const bool is_needed = std::ranges::count(scenario.needs, hardship.name) > 0;
     if (is_needed && hardship.name == kMinorityDown && plan.nodes < 3)
       return "it needs three nodes";
-    if ((is_needed && survival.excludes(ingredient)) ||
+    const bool lacks_it = hardship.name == kPartialPartitions ? !survival.promises(ingredient)
+                                                              : survival.excludes(ingredient);
+    if ((is_needed && lacks_it) ||
         (std::ranges::count(plan.nemeses, ingredient) > 0 && !is_drawn(ingredient)))
       return fmt::format("'survives' of the target lacks '{}'", hardship.name);
   }

@@ -128,6 +128,8 @@ TargetRules rules_in(const std::string& target_file) {
   rules.may_stay_down = json->value("may_stay_down", Json()) == Json(true);
   rules.may_stay_down_after = texts_in(*json, "may_stay_down");
   rules.needs_only_majority = std::ranges::count(texts_in(*json, "survives"), kMinorityDown) > 0;
+  rules.needs_only_connected_majority =
+      std::ranges::count(texts_in(*json, "survives"), kPartialPartitions) > 0;
   find_doubtful_statuses(*json, rules.doubtful_statuses);
   return rules;
 }

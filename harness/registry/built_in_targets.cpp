@@ -153,7 +153,7 @@ std::vector<TargetEntry> built_in_targets() {
        .prepare_versions = prepare_etcd_versions,
        .may_stay_down_after = {"disk-corruption", kFileDamageNemesis, kWipeNemesis},
        .known_bugs = [] { return folder::parse_known_bugs(std::string(etcd::kKnownBugs)); },
-       .survival = {.promised = {"stop", kMinorityDown}},
+       .survival = {.promised = {"stop", kMinorityDown, kPartialPartitions}},
        .workloads = {"register", "append", "watch", "store"},
        .min_nodes = 1,
        .snapshot = {"saved snapshot", {"snapshots=frequent"}},

@@ -111,7 +111,7 @@ void check_value(const Field& field) {
   const auto count = count_in(field.value);
   takes("times keep", count.has_value(), "a number up to 100000, or a range such as 2..5");
   takes("times", count && count->max > 0, "a number above 0, or the steps are never played");
-  takes("across", is_among(text, kOccasions), "nodes, leaders, restart, snapshot or twin");
+  takes("across", is_among(text, kOccasions), "nodes, leaders, restart, snapshot, errors or twin");
   takes("as", text.find_first_not_of(kLabelCharacters) == std::string::npos,
         "a word in lower case");
   takes("afterwards", field.value.is_text() && is_among(text, "ok any"), "ok or any");

@@ -2,6 +2,7 @@
 faultline_library(faultline_session COLD SOURCES
   checkpoints.cpp
   cpu_time.cpp
+  failing_calls_file.cpp
   halt.cpp
   installed_before.cpp
   judge.cpp

@@ -11,6 +11,7 @@
 #include "harness/registry/registry.hpp"
 #include "harness/report/content/events/log_lines.hpp"
 #include "harness/scenario/scenario_reader.hpp"
+#include "harness/session/failing_calls_file.hpp"
 #include "harness/session/halt.hpp"
 #include "harness/session/kept_data.hpp"
 #include "harness/session/twin_file.hpp"
@@ -27,6 +28,7 @@ void add_stored_run(const RunDirectory& run, CheckedRun& checked) {
   if (const auto halt = stored_halt(run)) checked.why_halted = halt->reason;
   checked.check_earlier_data = [&] { return check_earlier_data(checked.plan, run, checked.watch); };
   checked.check_twin = [&] { return check_twin_outcome(checked.history, run); };
+  checked.check_failing_calls = [&] { return check_failing_calls(checked.history, run); };
   checked.time_of_line = [&](const std::string& node, std::size_t line) {
     return time_of_log_line(run, node + ".log", line);
   };
@@ -40,6 +42,7 @@ void add_stored_run(const RunDirectory& run, CheckedRun& checked) {
   if (!target) return;
   checked.rules.uses_tcp = target->enclose == nullptr;
   checked.rules.needs_only_majority = target->survival.promises(kMinorityDown);
+  checked.rules.needs_only_connected_majority = target->survival.promises(kPartialPartitions);
   checked.rules.may_stay_down_after = target->may_stay_down_after;
   if (target->check_run == nullptr) return;
   checked.check_target = [&, check = target->check_run] {

@@ -2,6 +2,7 @@
 
 #include <optional>
 
+#include "harness/api/twin/failing_calls.hpp"
 #include "harness/api/twin/twin_check.hpp"
 #include "harness/core/errors.hpp"
 #include "harness/core/tools/interruption.hpp"
@@ -9,6 +10,7 @@
 #include "harness/recordings/scratch_folder.hpp"
 #include "harness/registry/api_targets.hpp"
 #include "harness/session/checkpoints.hpp"
+#include "harness/session/failing_calls_file.hpp"
 #include "harness/session/single_run.hpp"
 #include "harness/session/twin_file.hpp"
 
@@ -38,7 +40,7 @@ void consult_twin(const TestPlan& plan, const std::string& directory, const Reco
   if (!tests_api(plan) || interrupted()) return;
   const RunDirectory run = require(RunDirectory::open("", directory));
   const History history = read_history(run).ops;
-  if (!asks_for_twin(history)) return;
+  if (!asks_for_twin(history) && !has_failing_calls(history)) return;
   // The checkpoints of a search have the start of the cluster already.
   const Checkpoints::Use* const outer = Checkpoints::Use::current();
   std::optional<Checkpoints> own;
@@ -53,6 +55,11 @@ void consult_twin(const TestPlan& plan, const std::string& directory, const Reco
     return record(test.plan, its.path().string()) ? read_history(its).ops : History();
   };
   const auto api = api_of(plan);
+  if (has_failing_calls(history)) {
+    const std::vector<std::string> working = calls_that_work_on_twins(history, *api, play);
+    if (!interrupted()) store_working_calls(working, run);
+  }
+  if (!asks_for_twin(history)) return;
   store_twin_outcome(check_with_twin(history, api::TwinSetup{*api, play, plan.serializable,
                                                              nodes_with_clients(plan, run)}),
                      run);

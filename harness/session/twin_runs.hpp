@@ -12,7 +12,8 @@ namespace faultline {
 // Carries out the test that is stored in the directory.
 using Recorder = std::function<Result<void>(const TestPlan& plan, const std::string& directory)>;
 
-// Checks the recorded run if it asks for a twin, and stores the outcome with it.
+// Checks the recorded run if it asks for a twin or has failing calls, and stores the outcome with
+// it.
 void consult_twin(const TestPlan& plan, const std::string& directory, const Recorder& record);
 
 }  // namespace faultline

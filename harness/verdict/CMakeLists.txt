@@ -19,6 +19,7 @@ faultline_library(faultline_verdict COLD SOURCES
   expected_result.cpp
   health.cpp
   injected_faults.cpp
+  majorities.cpp
   notes/doubtful_failures.cpp
   notes/run_notes.cpp
   notes/slow_start.cpp

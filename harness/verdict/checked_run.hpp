@@ -32,7 +32,8 @@ struct TargetRules {
   bool may_stay_down = false;
   // The HTTP statuses that it takes for a `fail` although they may follow a write, by their errors.
   std::map<std::string, std::string> doubtful_statuses;
-  bool needs_only_majority = false;  // It takes writes while a minority is down.
+  bool needs_only_majority = false;            // It takes writes while a minority is down,
+  bool needs_only_connected_majority = false;  // and also whatever the links of that minority do.
 };
 
 struct CheckedRun {
@@ -47,6 +48,7 @@ struct CheckedRun {
   std::function<std::vector<Report>()> check_target = nullptr;
   std::function<std::optional<Report>()> check_earlier_data = nullptr;
   std::function<std::optional<Report>()> check_twin = nullptr;
+  std::function<std::optional<Report>()> check_failing_calls = nullptr;
   // Returns when a node printed the line of its log with that number, if that is known.
   std::function<std::optional<Time>(const std::string& node, std::size_t)> time_of_line = nullptr;
   Watch watch = {};

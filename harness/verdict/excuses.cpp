@@ -30,6 +30,7 @@ bool has_disturbing_comparison(const History& history, Time from, Time to) {
   Time begin = 0;
   return std::ranges::any_of(history, [&](const Op& op) {
     if (op.f != kCompareAnswers || occasion_of(op) == "nodes" || is_twin_mark(op)) return false;
+    if (occasion_of(op) == kErrorsOccasion) return false;
     if (op.type == OpType::invoke) begin = op.time;
     return begin <= to && op.time >= from && op.time > begin;
   });

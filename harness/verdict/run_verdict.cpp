@@ -120,6 +120,7 @@ constexpr std::array kRunChecks{
     RunCheck{CheckRole::observation,
              [](Checking& c) {
                if (c.run.check_twin) c.add(c.run.check_twin());
+               if (c.run.check_failing_calls) c.add(c.run.check_failing_calls());
              }},
     RunCheck{CheckRole::cause, [](Checking& c) { c.add(check_steps(c.run)); }},
     RunCheck{CheckRole::symptom, [](Checking& c) { c.add(check_recovery(c.run, c.excuses)); }},

@@ -3,31 +3,23 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
 #include <map>
-#include <set>
 #include <utility>
 #include <vector>
 
 #include "checkers/starvation.hpp"
 #include "checkers/stats.hpp"
-#include "harness/core/faults/fault_op.hpp"
 #include "harness/core/node_numbering.hpp"
 #include "harness/core/op_error.hpp"
-#include "harness/core/scenario_op.hpp"
 #include "harness/run/own_ops/comparison.hpp"
 #include "harness/verdict/conclusion.hpp"
 #include "harness/verdict/kinds.hpp"
+#include "harness/verdict/majorities.hpp"
 
 namespace faultline {
 namespace {
 
 constexpr std::size_t kLeastPart = 20;  // one in so many operations has to succeed
-
-struct Standstill {
-  Time from = 0;
-  Time to = 0;
-};
 
 // How well clients were served until everything was healed.
 struct Service {
@@ -97,81 +89,6 @@ std::vector<Standstill> explanations(const Excuses& excuses, const Faults& fault
   }
   std::ranges::sort(all, {}, &Standstill::from);
   return all;
-}
-
-// Reads may succeed while no write does. These writes have no condition that could refuse them.
-bool is_plain_write(const Op& op) {
-  static const std::array kWrites{f::kWrite, Symbol::of("add"), Symbol::of("put")};
-  return !op.is_nemesis() && std::ranges::count(kWrites, op.f) > 0;
-}
-
-// If a scenario gave up while writes were still failing, this returns the time from the last
-// answered write until then. A scenario that was played twice may give up twice.
-std::optional<Standstill> standstill_before_giving_up(const History& history) {
-  bool is_failing = false;
-  Time answered = 0;
-  std::optional<Standstill> last;
-  for (const Op& op : history) {
-    if (op.f == kMissedStep && is_failing && (!last || last->from != answered))
-      last = Standstill{answered, op.time};
-    if (op.type == OpType::invoke || !is_plain_write(op)) continue;
-    is_failing = !is_answer(op);
-    if (!is_failing) answered = op.time;
-  }
-  return last;
-}
-
-// Returns the nodes that a partition cuts off from a majority in both directions, if it leaves the
-// links of that majority and of the clients alone.
-NodeSet nodes_cut_off(const FaultOp& fault, int nodes) {
-  if (fault.function->f != kStartPartition) return {};
-  NodeSet minority;
-  for (NodeId from = 0; from < nodes; ++from) {
-    int unreachable = 0;
-    for (NodeId to = 0; to < nodes; ++to) unreachable += fault.links.contains({from, to}) ? 1 : 0;
-    if (2 * unreachable > nodes) minority.insert(from);
-  }
-  LinkSet expected;
-  for (NodeId from = 0; from < nodes; ++from) {
-    for (NodeId to = 0; to < nodes; ++to) {
-      const std::size_t ends = minority.count(from) + minority.count(to);
-      if (ends == 1 || (ends == 2 && fault.links.contains({from, to}))) expected.emplace(from, to);
-    }
-  }
-  return fault.links == expected ? minority : NodeSet();
-}
-
-// If a system needs only a majority, a minority that is down counts as a fault only when it goes
-// and when it comes back. That holds until a fault may have left further nodes unable to vote.
-// A silent node may take much longer to notice than a dead one. So a minority that is cut off
-// counts as down only if the outage has lasted so long that a scenario gave up.
-Faults faults_against_writes(const CheckedRun& run, const Excuses& excuses) {
-  if (!run.rules.needs_only_majority) return excuses.faults();
-  constexpr int kMaxReplicas = 5;  // Larger clusters seldom keep data on every node.
-  const auto is_node = [&run](NodeId node) { return node < run.plan.nodes; };
-  const Time all_vote_until = excuses.first_lasting_harm();
-  const std::optional<Standstill> gave_up = standstill_before_giving_up(run.history);
-  Faults faults;
-  std::multiset<Time> returns;  // of the nodes that are down
-  for (FaultPeriod fault : excuses.faults()) {
-    const Op& done = run.history[fault.completion.value_or(fault.invocation)];
-    const std::optional<FaultOp> op = FaultOp::of(done);
-    NodeSet down = op && op->leaves == Harm::down ? op->nodes : NodeSet();
-    Time gone = done.time;
-    if (op && down.empty() && gave_up && fault.from < gave_up->to && gave_up->to <= fault.to) {
-      down = nodes_cut_off(*op, run.plan.nodes);
-      gone = std::max(gone, gave_up->from);
-    }
-    returns.erase(returns.begin(), returns.upper_bound(fault.from));
-    for (std::size_t i = 0; i < down.size(); ++i) returns.insert(fault.to);
-    const bool leaves_majority = 2 * std::ssize(returns) < std::min(run.plan.nodes, kMaxReplicas);
-    if (leaves_majority && !down.empty() && std::ranges::all_of(down, is_node)) {
-      faults.push_back({.from = fault.from, .to = gone});
-      fault.from = std::clamp(all_vote_until, fault.from, fault.to);
-    }
-    faults.push_back(fault);
-  }
-  return faults;
 }
 
 // Describes the time in which nothing succeeded.

@@ -23,6 +23,9 @@ inline constexpr const char* kKills = "kills";
 inline constexpr const char* kPowerFailures = "power-failures";
 // This adds no fault. It promises that the other nodes take writes while a minority is down.
 inline constexpr const char* kMinorityDown = "minority-down";
+// Neither does this. It promises the same while some links are cut, in one direction or in both, as
+// long as the nodes of some majority all reach each other. Only a target that lists it is asked to.
+inline constexpr const char* kPartialPartitions = "partial-partitions";
 
 inline const std::vector<Hardship>& hardships() {
   static const std::vector<Hardship> kAll{
@@ -37,6 +40,7 @@ inline const std::vector<Hardship>& hardships() {
       {"lost-disk", {"wipe"}, true, true},
       {"wrong-clocks", {"clock"}},
       {kMinorityDown, {kMinorityDown}},
+      {kPartialPartitions, {kPartialPartitions}},
   };
   return kAll;
 }

@@ -50,7 +50,10 @@ Comparer::Comparer(const DriverSetup& setup, Environment& environment, Target& t
 void Comparer::see(const Op& event) {
   const std::int64_t faults = quiet_.faults();
   quiet_.see(event);
-  if (quiet_.faults() != faults) effects_.see_fault();
+  if (quiet_.faults() != faults) {
+    effects_.see_fault();
+    errors_.see_fault();
+  }
   versions_.see(event);
 }
 
@@ -60,12 +63,13 @@ void Comparer::see_reply(NodeId node, const Request& request, const Reply& reply
   if (call.is_read && reply.kind == Reply::Kind::done && !versions_.has_upgrade_begun())
     versions_.learn(call.name, reply.body);
   if (call.is_read) return choice_.see(request);
+  errors_.see(node, request, reply, was_healed);
   if (reply.kind == Reply::Kind::silent && was_healed && !call.may_wait)
     silent_[call.name] = {node, request};
 }
 
 std::string Comparer::objection(const std::string& occasion) const {
-  if (occasion == "nodes" || occasion == kTwinOccasion) return "";
+  if (occasion == "nodes" || occasion == kErrorsOccasion || occasion == kTwinOccasion) return "";
   if (occasion == "leaders") {
     if (!target_.has_leader()) return "target.json has no 'leader'";
     const std::size_t nodes = target_.layout(environment_.size()).victims.size();
@@ -141,6 +145,10 @@ Task<std::string> Comparer::carry_out(std::string occasion) {
     co_await sleep_until(clock_, clock_.now() + 20 * kMillisecond);
   if (quiet_.is_writing() || !setup_.is_healed()) co_return "clients are writing";
   begun_ = now();
+  if (occasion == kErrorsOccasion) {
+    co_await retry_failing_calls();
+    co_return "";
+  }
   if (read_ != begun_ || clock_.now() > read_at_ + kSecond / 10) {
     health_ = co_await cluster_.await_health();
     if (health_.nodes.empty()) co_return "no node is ready";
@@ -151,6 +159,7 @@ Task<std::string> Comparer::carry_out(std::string occasion) {
   if (!health_.is_whole) co_return "a node is not ready";
   if (read_ != begun_) co_return "no write has succeeded since one with an unknown outcome";
   occasion_ = occasion;
+  errors_.see_fault();
   Task<std::string> rest =
       occasion == "leaders" ? read_under_each_leader() : read_after_restart(occasion == "snapshot");
   std::string why = co_await std::move(rest);
@@ -199,23 +208,57 @@ Task<> Comparer::retry_silent_calls() {
   if (!is_over()) co_await read_at_rest();
 }
 
+// The comparison stays spoiled if anything else has come in between.
+Task<Reply> Comparer::send_again(NodeId node, const Request& request) {
+  Op op = invocation(kApiCall, request.call->name);
+  op.time = clock_.now();
+  const Duration timeout = std::max(setup_.timeout, setup_.recovery_bound);
+  const Reply reply = co_await connections_.send(node, *request.call, request.arguments, timeout);
+  const bool was_spoiled = is_spoiled();
+  quiet_.see(op);
+  op.time = clock_.now();
+  quiet_.see(completion(op, reply.type()));
+  if (!was_spoiled) begun_ = now();
+  co_return reply;
+}
+
+// The pauses grow, since each attempt with an unknown outcome may be applied.
+Task<> Comparer::retry_failing_calls() {
+  health_ = co_await cluster_.await_health();
+  if (!health_.is_whole) co_return;
+  const Time begin = clock_.now();
+  const Time end = std::max(begin, quiet_.reconnected(begin)) + 3 * setup_.recovery_bound;
+  std::vector<ServerErrors::Suspect> left = errors_.suspects();
+  std::vector<Anomaly> failing;
+  for (Duration pause = kSecond / 2; !left.empty() && !is_spoiled(); pause *= 2) {
+    const bool is_last = clock_.now() >= end;
+    for (const auto& [node, request] : std::exchange(left, {})) {
+      const Reply reply = co_await send_again(node, request);
+      if (reply.kind != Reply::Kind::unknown) continue;
+      if (!is_last) left.push_back({node, request});
+      if (!is_last) continue;
+      failing.push_back({.kind = kFailingCall,
+                         .call = request.call->name,
+                         .arguments = json_text(request.arguments),
+                         .drawn_arguments = json_text(request.drawn_arguments),
+                         .first = {.time = begin},
+                         .second = {node_name(node), clock_.now(), reply.status,
+                                    bare_text(reply.body).substr(0, 200)}});
+    }
+    if (!left.empty()) co_await sleep_until(clock_, std::min(end, clock_.now() + pause));
+  }
+  if (!is_spoiled()) outcome_.failing = std::move(failing);
+}
+
 Task<bool> Comparer::is_never_answered(NodeId node, const Request& request, Anomaly& anomaly) {
   constexpr int kMinSilences = 3;
-  Op op = invocation(kApiCall, request.call->name);
   anomaly.first.time = clock_.now();
   const Time end = clock_.now() + 3 * setup_.recovery_bound;
   int silences = 0;
   for (std::size_t tries = 0; (clock_.now() < end || tries < kMinSilences) && !is_spoiled();
        ++tries) {
-    op.time = clock_.now();
-    const Duration timeout = std::max(setup_.timeout, setup_.recovery_bound);
-    const Reply reply = co_await connections_.send(node, *request.call, request.arguments, timeout);
-    const bool was_spoiled = is_spoiled();
-    quiet_.see(op);
-    op.time = clock_.now();
-    quiet_.see(completion(op, reply.type()));
-    if (was_spoiled) co_return false;
-    begun_ = now();
+    const Reply reply = co_await send_again(node, request);
+    if (is_spoiled()) co_return false;
     if (reply.is_answer() || reply.kind == Reply::Kind::unknown) co_return false;
     if (reply.kind == Reply::Kind::silent) {
       ++silences;

@@ -8,6 +8,7 @@
 #include "harness/api/compare/cluster.hpp"
 #include "harness/api/compare/quiet.hpp"
 #include "harness/api/compare/read_choice.hpp"
+#include "harness/api/compare/server_errors.hpp"
 #include "harness/api/driver.hpp"
 
 namespace faultline::api {
@@ -22,6 +23,7 @@ class Comparer {
   // Takes each call of a client, and whether no fault was in force meanwhile.
   void see_reply(NodeId node, const Request& request, const Reply& reply, bool was_healed);
   bool needs_barrier() const { return quiet_.needs_barrier(); }
+  bool has_failing_calls() const { return !errors_.suspects().empty(); }
 
   // Returns why the target cannot have this occasion, or an empty text.
   std::string objection(const std::string& occasion) const;
@@ -34,6 +36,8 @@ class Comparer {
   Task<> await_quiet();
   Task<> retry_silent_calls();
   Task<bool> is_never_answered(NodeId node, const Request& request, Anomaly& anomaly);
+  Task<> retry_failing_calls();
+  Task<Reply> send_again(NodeId node, const Request& request);
   Task<> read_at_rest();
   Task<> read(std::vector<NodeId> nodes, bool follows_fault);
   Task<std::string> read_under_each_leader();
@@ -55,6 +59,7 @@ class Comparer {
   ReadChoice choice_;
   Versions versions_;
   Effects effects_;
+  ServerErrors errors_{*setup_.api};
   std::optional<Noise> noise_;  // The nodes have their addresses only once they run.
   std::optional<Readings> readings_;
   // This has the latest write of each name that got no answer, and its node.

@@ -137,6 +137,7 @@ class ApiReader {
       if (shape.kind == api::Shape::Kind::answer) check_call_of(place, shape.format);
     }
     read_connection(fields);
+    if (const auto failure = fields.find("failure")) read_failure(*failure);
     read_statuses(fields);
     read_comparison(fields);
     read_selections(fields);
@@ -187,6 +188,16 @@ class ApiReader {
     }
   }
 
+  void read_failure(const Place& place) {
+    constexpr const char* kForm = R"({"json": "/error"} or {"json": "/ok", "unless": true})";
+    Fields fields(place, kForm);
+    const auto json = fields.find("json");
+    if (!json) return place.refuse(fmt::format("expected {}", kForm));
+    api_.failure = {parts_.pointer(*json)};
+    if (const auto unless = fields.find("unless")) api_.failure->unless = unless->value();
+    fields.refuse_unknown();
+  }
+
   void read_statuses(Fields& fields) {
     using enum api::Reply::Kind;
     for (const auto& [name, kind] : {std::pair("fail", unserved), std::pair("refused", refused),
@@ -195,7 +206,8 @@ class ApiReader {
         const std::string status = api::bare_text(item.value());
         const bool is_of_http = status.size() == 3 && status > "200" && status <= "599" &&
                                 status.find_first_not_of("0123456789") == std::string::npos;
-        if (api_.proto ? !api::is_grpc_status(status) : !is_of_http)
+        const bool is_of_field = api_.failure && status == api::kStatusOfFailure;
+        if (!is_of_field && (api_.proto ? !api::is_grpc_status(status) : !is_of_http))
           item.refuse(api_.proto ? R"(expected a status such as "UNAVAILABLE")"
                                  : "expected a status such as 503");
         if (!api_.statuses.emplace(status, kind).second) item.refuse("this status is listed twice");

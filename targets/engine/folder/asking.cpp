@@ -4,6 +4,7 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <boost/algorithm/string/predicate.hpp>
 #include <charconv>
 #include <map>
 #include <string_view>
@@ -122,7 +123,7 @@ std::optional<NodeId> node_in(const std::string& text, NodeId asked,
                               const std::vector<std::string>& addresses,
                               std::optional<int> first_number) {
   std::string_view host = std::string_view(text).substr(0, text.find_first_of(" \t\r\n"));
-  if (host == "true" || host == "leader") return asked;
+  if (boost::iequals(host, "true") || boost::iequals(host, "leader")) return asked;
   if (const std::size_t scheme = host.find("://"); scheme != host.npos) {
     host.remove_prefix(scheme + 3);
   }

@@ -178,7 +178,8 @@ FailureRules read_failures(const Place& place) {
 // Reads the condition of an entry such as "power-failures if sync=always".
 void add_conditional(const Place& place, const Hardship& hardship, const std::string& condition,
                      const std::vector<Choice>& settings, Survival& survival) {
-  if (hardship.name == kKills || hardship.name == kMinorityDown) {
+  if (hardship.name == kKills || hardship.name == kMinorityDown ||
+      hardship.name == kPartialPartitions) {
     return place.refuse(fmt::format("'{}' cannot depend on a setting", hardship.name));
   }
   for (const Choice& setting : settings) {
@@ -253,6 +254,8 @@ TargetDescription read_target(const Place& all, const std::filesystem::path& fol
     if (target.survival.promises(kMinorityDown) && fields.find("roles"))
       survives->refuse(
           "'minority-down' needs nodes that are all alike, so it cannot go with 'roles'");
+    if (target.survival.promises(kPartialPartitions) && !target.survival.promises(kMinorityDown))
+      survives->refuse("'partial-partitions' needs 'minority-down', since it promises more");
   }
   read_clients(fields, parts, workloads, target);
   read_nodes(fields, parts, target);

@@ -68,6 +68,7 @@ struct Question {
   // Where a number stands that belongs to it: of a leader its term, of contents their position;
   // empty: nowhere.
   std::string number;
+  std::string of_leader = {};  // If it is not empty, a node leads if its answer is this.
   bool empty() const { return run.empty() && http.empty() && client.empty(); }
 };
 

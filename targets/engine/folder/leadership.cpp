@@ -71,7 +71,10 @@ std::optional<Leader> Leadership::combine(const std::vector<Answer>& answers) co
   std::set<NodeId> leaders;
   for (NodeId node = 0; node < std::ssize(answers); ++node) {
     const Answer& answer = answers[static_cast<std::size_t>(node)];
-    votes[asked_.places->role_of(node).name].push_back(answer.one);
+    // A number may be the code of a role. The node that it seems to name then names no leader.
+    const Answer& named = answers[static_cast<std::size_t>(answer.one ? answer.one->node : node)];
+    const bool is_denied = answer.is_number && named.is_number && !named.one;
+    votes[asked_.places->role_of(node).name].push_back(is_denied ? std::nullopt : answer.one);
     leaders.insert(answer.several.begin(), answer.several.end());
   }
   std::optional<Leader> result;
@@ -106,7 +109,10 @@ Task<Leadership::Answer> Leadership::ask(NodeId node, Time round) {
   const std::string named = part_of_answer(*answer, question.json).value_or("");
   const std::vector<std::string> addresses = addresses_of(*asked.environment);
   const int first = asked.places->first_number();
-  if (named.starts_with('[')) {
+  result.is_number = !named.empty() && named.find_first_not_of("-0123456789") == std::string::npos;
+  if (!question.of_leader.empty()) {
+    if (named == question.of_leader) result.one = Leader(node, term);
+  } else if (named.starts_with('[')) {
     result.several = nodes_in(named, addresses, first).value_or(std::vector<NodeId>());
   } else if (const std::optional<NodeId> found = node_in(named, node, addresses, first)) {
     result.one = Leader(*found, term);
@@ -118,8 +124,13 @@ Task<Leadership::Answer> Leadership::ask(NodeId node, Time round) {
   }
   if (!result.one && result.several.empty()) {
     why_no_leader_ =
-        fmt::format("{}: expected the name, number or address of a node, or true{}",
-                    told_by(node, *answer), question.json.empty() ? "" : " at " + question.json);
+        fmt::format("{}: expected {}{}{}", told_by(node, *answer),
+                    question.of_leader.empty() ? "the name, number or address of a node, or true"
+                                               : question.of_leader,
+                    question.json.empty() ? "" : " at " + question.json,
+                    named.empty() || !question.of_leader.empty()
+                        ? ""
+                        : R"(; if that is a role, give the leader's in "is")");
   }
   co_return result;
 }

@@ -31,6 +31,7 @@ class Leadership {
   struct Answer {
     std::optional<Leader> one;
     std::vector<NodeId> several;  // if the answer is a list
+    bool is_number = false;
   };
 
   Task<Answer> ask(NodeId node, Time round);  // All nodes of a round get the same time.

@@ -242,10 +242,20 @@ class NodeReader {
     return ready;
   }
 
+  static std::string read_value_of_leader(Fields& fields) {
+    const auto is = fields.find("is");
+    if (!is) return "";
+    if (is->value().is_number() || is->value().is_boolean()) return is->value().dump();
+    return is->text("the value that only a leader answers").value_or("");
+  }
+
   Question read_leader(const Place& place) const {
     if (place.value() == false) return {};
     Fields fields(place, kQuestionForm);
-    return read_answered_question(place, fields, "leader", "term");
+    const std::string of_leader = read_value_of_leader(fields);
+    Question question = read_answered_question(place, fields, "leader", "term");
+    question.of_leader = of_leader;
+    return question;
   }
 
   Question read_contents(const Place& place) {

@@ -106,6 +106,25 @@ TEST_F(ServiceTest, AConnectedMajorityMustServeBeforeAScenarioGivesUp) {
   EXPECT_EQ(verdict_with_cut(isolation), "nothing");
 }
 
+TEST_F(ServiceTest, MustServeInAPartialPartitionIfTheTargetPromisesThat) {
+  plan_.environment = "virtual";
+  rules_.needs_only_majority = true;
+  const auto verdict_with_cut = [this](const char* links, Story story = {}) {
+    story.does(20 * kSecond, "start-partition", Value::List{"links", links});
+    return half_minute_without_writes(story.does(56 * kSecond, "stop-partition"));
+  };
+  EXPECT_EQ(verdict_with_cut("n2>n1 n3>n1"), "nothing");
+  rules_.needs_only_connected_majority = true;
+  for (const char* links : {"n2>n1 n3>n1", "n1>n2 n2>n1", "n1>n2 n2>n3"})
+    EXPECT_THAT(verdict_with_cut(links), StartsWith("invalid")) << links;
+  for (const char* links : {"n1>n2 n2>n3 n3>n1", "n1>n2 clients>n3"})
+    EXPECT_EQ(verdict_with_cut(links), "nothing") << links;
+  EXPECT_THAT(verdict_with_cut("n1>n2", Story().does(kSecond, "kill", "n2")),
+              StartsWith("invalid"));
+  for (const Time killed : {kSecond, 25 * kSecond})
+    EXPECT_EQ(verdict_with_cut("n1>n2", Story().does(killed, "kill", "n3")), "nothing");
+}
+
 TEST_F(ServiceTest, MayRestWhileTcpBacksOff) {
   Story cut;
   cut.does(20 * kSecond, "start-partition").does(32 * kSecond, "stop-partition");

@@ -208,7 +208,7 @@ class TimelineBuilder {
   // One that has ended early is told, too, since a node may have crashed in it.
   void add_comparison(Time at, const Op& done) {
     const std::string occasion = occasion_of(done);
-    if (occasion == "nodes" || occasion == kTwinOccasion) return;
+    if (occasion == "nodes" || occasion == kErrorsOccasion || occasion == kTwinOccasion) return;
     const std::string what = occasion == "leaders"   ? "while the leaders take turns"
                              : occasion == "restart" ? "across a restart of all nodes"
                                                      : "across a snapshot and a restart";

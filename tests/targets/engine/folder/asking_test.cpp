@@ -12,6 +12,7 @@ const std::vector<std::string> kAddresses{"10.99.0.1", "10.99.0.2", "10.99.0.10"
 TEST(NodeIn, ReadsTheNumberOfANode) {
   EXPECT_EQ(node_in("2", 0, kAddresses, 1), 1);
   EXPECT_EQ(node_in("2", 0, kAddresses, 0), 2);
+  EXPECT_EQ(node_in("LEADER", 1, kAddresses, 0), 1);
   for (const char* nobody : {"0", "-1", "4"})
     EXPECT_EQ(node_in(nobody, 0, kAddresses, 1), std::nullopt) << nobody;
 }
