@@ -42,6 +42,8 @@ struct CommandEnds {
       last = op.time;
       has_begun_last |= test_commands::is_last(role_of(op.f.name()));
       if (op.type != OpType::invoke && op.f != kNodesReady) see_end(op, i);
+      if (op.f == kNodesReady && op.value.is_text())
+        undecided = printable(op.value.text()) + ", and it may have been the workload";
     }
   }
 

@@ -130,7 +130,8 @@ class AnswerCheck final : public Checker {
     } else if (report.verdict == Verdict::valid && !has_data) {
       set_unknown(report, DoubtKind::too_little_tested,
                   "no compared read has shown the effect of a write, so no data were compared; the "
-                  "calls may lack 'headers' or 'arguments' in the target's 'api', or nothing was "
+                  "calls may lack 'headers', 'arguments' or 'failure' in the target's 'api', or "
+                  "nothing was "
                   "left to read");
     }
     return report;
@@ -187,13 +188,6 @@ std::string describe(const Anomaly& anomaly) {
     return fmt::format("{} got no answer for {:.0f} s{}, although all nodes were ready ({})",
                        excerpt_from(request_of(anomaly)), to_seconds(second.time - first.time),
                        when, excerpt_from(second.value));
-  }
-  if (kind == kFailingCall) {
-    return fmt::format(
-        "{} worked before a fault, and then failed for {:.0f} s although all nodes "
-        "were ready ({})",
-        excerpt_from(request_of(anomaly)), to_seconds(second.time - first.time),
-        excerpt_from(second.value + " " + std::string(trimmed(second.answer))));
   }
   const auto same = static_cast<std::size_t>(std::ranges::mismatch(first.value, second.value).in1 -
                                              first.value.begin());

@@ -42,6 +42,8 @@ class ServicePower : public LaunchingPower, public ImagePower {
   // Waits until a service reports setup_complete, as the SDKs of Antithesis do.
   virtual Task<Result<void>> await_setup() = 0;
   virtual void sync(NodeId node) = 0;  // All that it has written is safe from now on.
+  // Says which helper has failed for good during the test, and how, or returns an empty text.
+  virtual std::string lost_helper() const = 0;
   // Starts a test command in a service that has it, with its standard output in the log, too.
   virtual ProgramPower& test_commands() = 0;
 };

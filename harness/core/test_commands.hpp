@@ -42,7 +42,8 @@ inline bool is_last(std::optional<Role> role) {
 // The program that asks for a time without faults, within the directory of the clients.
 inline constexpr const char* kStopFaults = ".stop-faults/ask";
 
-// The one function that is not a command. It succeeds if all nodes are up.
+// The one function that is not a command. It succeeds if all nodes are up. In a workload without
+// commands, its value then names a helper that has failed, since that may have done the work.
 inline const Symbol kNodesReady = Symbol::of("nodes-ready");
 
 // A command that ended by itself has its exit status as its value: it is ok with 0, and else info.

@@ -142,7 +142,7 @@ TestedChange tested_change(const std::string& ref, const ChangedLines& changed,
     }
     const std::string source = read_source(checkout / name, file->second).value_or("");
     for (std::string& place : dropped_functions(name, source, file->second, lines))
-      tested.unmeasured.push_back(std::move(place));
+      tested.dropped.push_back(std::move(place));
     for (const std::uint32_t line : lines) {
       const auto known = file->second.lines.find(line);
       if (known == file->second.lines.end()) continue;

@@ -27,8 +27,8 @@ struct TestedChange {
   std::string ref;
   Part lines = {};  // These are the changed lines that have code.
   ChangedLines unreached = {};
-  // No measured program has code of these source files, or of functions such as "main.go:16-18".
-  std::vector<std::string> unmeasured = {};
+  std::vector<std::string> unmeasured = {};  // No measured program has code of these source files,
+  std::vector<std::string> dropped = {};     // or of these functions, such as "main.go:16-18".
 };
 
 TestedChange tested_change(const std::string& ref, const ChangedLines& changed,

@@ -78,6 +78,8 @@ std::vector<std::string> words_of(const TestedChange& change, std::size_t max_fi
                         counted(change.lines.all, "line"), change.lines.reached)};
   for (const auto& [name, unreached] : change.unreached)
     lines.push_back(fmt::format("never ran: {}:{}", printable(name), ranges_of(unreached)));
+  for (const std::string& place : change.dropped)
+    lines.push_back(fmt::format("never called, or optimised away: {}", printable(place)));
   for (const std::string& name : change.unmeasured)
     lines.push_back(fmt::format("in no measured program: {}", printable(name)));
   if (lines.size() > max_files + 2) {

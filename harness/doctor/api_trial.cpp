@@ -261,13 +261,16 @@ class ApiTrial {
         "api calls", has_read && has_written,
         fmt::format("{} of {} succeeded:{}", shares.size() - failed.size(), shares.size(),
                     fmt::join(shares, ",")),
-        death().empty() ? R"(a read and a write must succeed; check "port", "base" and "headers")"
-                        : "the trial has ended early; see 'api nodes'",
+        death().empty()
+            ? R"(a read and a write must succeed; check "port", "base", "headers" and "failure")"
+            : "the trial has ended early; see 'api nodes'",
         true});
     if (!failed.empty() && death().empty()) {
       rows_.add(local::Finding{
           kApiArgumentsStep, false, fmt::format("{}", fmt::join(failed, "\n      ")),
-          R"(give such a call values in "arguments", or add it to "leave_out")", false});
+          R"(give such a call values in "arguments", or add it to "leave_out". An error such as )"
+          R"(500 may also be a bug, since the nodes have been restarted by now)",
+          false});
     }
     for (const api::UnusableCall& call : setup_.api->unusable)
       rows_.add(local::Finding{"api unused", true, printable(call.name + ": " + call.why)});

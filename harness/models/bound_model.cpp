@@ -130,16 +130,14 @@ class BoundModel::Data final : public DataWithStateWords {
   // argument.
   static Description describe(const Call& call) {
     constexpr std::size_t kInLabel = 24;
-    if (of(call).describes) {
-      const std::string words = of(call).words(OwnModel::question_for_words(call));
-      return {shorten(words, 2 * kInLabel), "the operation",
-              fmt::format("was '{}'", shorten(words, kInSentence))};
-    }
     const auto [key, value] = key_and_value(call.argument);
     const bool is_ok = call.outcome == Outcome::ok;
     const bool repeats = is_ok && call.result == value;
     const bool has_result = is_ok && (!repeats || of(call).is_read(call));
+    const std::string own =
+        of(call).describes ? of(call).words(OwnModel::question_for_words(call)) : "";
     const auto text = [&, key = key, value = value](std::size_t width) {
+      if (!own.empty()) return shorten(own, 2 * width);
       std::string words = printable(call.f.name());
       for (const Value& part : {key, repeats && has_result ? Value() : value})
         words += part.is_nothing() ? "" : " " + shorten(part.to_string(), width);
@@ -147,8 +145,8 @@ class BoundModel::Data final : public DataWithStateWords {
     };
     const std::string result = call.result.to_string();
     if (has_result) {
-      return {text(kInLabel) + " " + shorten(result, kInLabel), text(kInSentence),
-              "returned " + shorten(result, kInSentence)};
+      return {text(kInLabel) + (own.empty() ? " " + shorten(result, kInLabel) : ""),
+              text(kInSentence), "returned " + shorten(result, kInSentence)};
     }
     const bool has_failed = call.outcome == Outcome::mismatch;
     return {text(kInLabel) + (has_failed ? " failed" : ""), text(kInSentence),

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <chrono>
 #include <utility>
 
 #include "checkers/linearizable.hpp"
@@ -39,11 +40,15 @@ class OwnChecker final : public Checker {
       Introduction said = original;
       if (how_.initial) said.initial = *how_.initial;
       if (how_.has_independent_keys && said.key.is_null()) said.key = "/key";
+      const auto begin = std::chrono::steady_clock::now();
       std::optional<Report> report = search_by_guess(said, history, watch);
-      if (!report) report = search(said, history, watch);
+      Limits left = how_.limits;
+      left.time -= std::min(left.time / 4, std::chrono::duration_cast<std::chrono::milliseconds>(
+                                               std::chrono::steady_clock::now() - begin));
+      if (!report) report = search(said, history, watch, left);
       if (!report) {
         said.reads.clear();
-        report = search(said, history, watch);
+        report = search(said, history, watch, left);
       }
       if (how_.keeps_answers && report->evidence) {
         keep_answers(said, history, *report->evidence);
@@ -81,11 +86,11 @@ class OwnChecker final : public Checker {
   }
 
   // Returns nullopt if the model's reads turn out not to be pure.
-  std::optional<Report> search(const Introduction& said, const History& history,
-                               const Watch& watch) const {
+  std::optional<Report> search(const Introduction& said, const History& history, const Watch& watch,
+                               const Limits& limits) const {
     const BoundModel bound(model_, said, history);
-    Report report = make_linearizable(bound.model(), said.initial, {}, how_.limits)
-                        ->check(bound.history(), watch);
+    Report report =
+        make_linearizable(bound.model(), said.initial, {}, limits)->check(bound.history(), watch);
     throw_failure_of(bound);
     if (bound.has_narrowing_read()) return std::nullopt;
     if (report.verdict == Verdict::valid)

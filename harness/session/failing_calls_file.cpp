@@ -1,11 +1,7 @@
 #include "harness/session/failing_calls_file.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 
-#include "harness/api/answer_check.hpp"
-#include "harness/api/compare/outcome.hpp"
 #include "harness/core/errors.hpp"
 #include "harness/core/tools/utf8.hpp"
 #include "harness/verdict/conclusion.hpp"
@@ -13,41 +9,49 @@
 namespace faultline {
 namespace {
 
-constexpr const char* kWorkingCallsFile = "twin-calls.json";
+constexpr const char* kTriedCallsFile = "twin-calls.json";
 
-std::vector<api::Anomaly> failing_calls_in(const Op& event) {
-  if (event.f != kCompareAnswers || occasion_of(event) != kErrorsOccasion) return {};
-  return api::Outcome::of(event).value_or(api::Outcome()).failing;
+Json stored_form_of(const TriedCall& call) {
+  return {{"event", call.event}, {"call", call.name}, {"works", call.works}};
 }
 
 }  // namespace
 
 bool has_failing_calls(const History& history) {
-  return std::ranges::any_of(history, [](const Op& op) { return !failing_calls_in(op).empty(); });
+  return std::ranges::any_of(history, [](const Op& op) { return !FailingCall::in(op).empty(); });
 }
 
-void store_working_calls(const std::vector<std::string>& names, const RunDirectory& run) {
-  require(run.write_json(kWorkingCallsFile, Json(names)));
+void store_tried_calls(const std::vector<TriedCall>& calls, const RunDirectory& run) {
+  Json all = Json::array();
+  for (const TriedCall& call : calls) all.push_back(stored_form_of(call));
+  require(run.write_json(kTriedCallsFile, all));
 }
 
 std::optional<Report> check_failing_calls(const History& history, const RunDirectory& run) {
   if (!has_failing_calls(history)) return std::nullopt;
-  const Result<Json> working = run.read_json(kWorkingCallsFile);
+  const Result<Json> tried = run.read_json(kTriedCallsFile);
   std::vector<Finding> findings;
   std::vector<Doubt> doubts;
   for (std::size_t i = 0; i < history.size() && findings.empty(); ++i) {
-    for (const api::Anomaly& one : failing_calls_in(history[i])) {
-      if (!working || !working->is_array()) {
-        doubts.push_back({DoubtKind::undecided,
-                          describe(one) + "; only --env virtual can tell whether a fault is the "
-                                          "cause. If not, list the status in 'unknown' in 'api'"});
-      } else if (std::ranges::count(*working, Json(one.call)) > 0) {
+    for (const FailingCall& call : FailingCall::in(history[i])) {
+      const auto is_stored = [&](bool works) {
+        return tried && std::ranges::count(*tried, stored_form_of({i, call.name, works})) > 0;
+      };
+      const std::string reason = printable(call.reason);
+      if (is_stored(true)) {
         findings.push_back({kFailingCall,
-                            describe(one) + "; it works on a twin without faults",
-                            printable(one.call),
+                            reason + "; it works on a twin without faults",
+                            printable(call.name),
                             {i},
-                            {one.second.node},
-                            one.second.time});
+                            {call.node},
+                            history[i].time});
+      } else if (!is_stored(false)) {
+        doubts.push_back(
+            {DoubtKind::undecided,
+             reason +
+                 (tried ? "; a twin did not get to answer it"
+                        : "; only --env virtual can tell whether a fault is the cause") +
+                 ". If it fails by design, list its status in 'unknown' in 'api'"});
       }
     }
   }

@@ -3,10 +3,10 @@
 #pragma once
 
 #include <optional>
-#include <string>
 #include <vector>
 
 #include "harness/core/checker.hpp"
+#include "harness/core/failing_call.hpp"
 #include "harness/store/run_directory.hpp"
 
 namespace faultline {
@@ -15,7 +15,7 @@ namespace faultline {
 bool has_failing_calls(const History& history);
 
 // Throws SystemError.
-void store_working_calls(const std::vector<std::string>& names, const RunDirectory& run);
+void store_tried_calls(const std::vector<TriedCall>& calls, const RunDirectory& run);
 // Returns nullopt unless there are failing calls that twins have not excused.
 std::optional<Report> check_failing_calls(const History& history, const RunDirectory& run);
 

@@ -56,8 +56,8 @@ void consult_twin(const TestPlan& plan, const std::string& directory, const Reco
   };
   const auto api = api_of(plan);
   if (has_failing_calls(history)) {
-    const std::vector<std::string> working = calls_that_work_on_twins(history, *api, play);
-    if (!interrupted()) store_working_calls(working, run);
+    const std::vector<TriedCall> tried = try_failing_calls(history, *api, play);
+    if (!interrupted()) store_tried_calls(tried, run);
   }
   if (!asks_for_twin(history)) return;
   store_twin_outcome(check_with_twin(history, api::TwinSetup{*api, play, plan.serializable,

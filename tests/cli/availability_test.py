@@ -26,7 +26,8 @@ class Tags(http.server.BaseHTTPRequestHandler):
     def do_PUT(self):
         tag = self.path.split("/")[-1]
         broken = {"wedged": is_restarted, "slow": is_restarted and time.monotonic() < began + 15,
-                  "unique": tag in tags}.get(habit)
+                  "unique": tag in tags,
+                  "deposed": is_restarted and address.endswith("1")}.get(habit)
         if broken and self.path.startswith("/tags"):
             return self.send(500, {"error": "no"})
         if habit == "polite":
@@ -76,12 +77,27 @@ class Availability(ScratchTarget):
         (self.here / "results/latest/twin-calls.json").unlink()
         self.assertIn("only --env virtual can tell", self.run_program("analyze", 2).stdout)
 
+    def test_it_shrinks_to_a_test_that_verifies_the_fix_even_after_a_typo(self):
+        self.serve("wedged")
+        self.play(1)
+        self.run_program("shrink --for 60 --jobs 1", 1)
+        self.write("tags/server.py", "import sys; sys.exit(1)")
+        self.run_program("replay", 255)
+        self.write("tags/server.py", SERVER.replace('"wedged": is_restarted', '"wedged": False'))
+        self.assertIn("The failure is gone", self.run_program("replay --jobs 1").stdout)
+
     def test_it_is_none_if_it_recovers_if_a_twin_fails_too_or_if_the_status_is_listed(self):
         for habit, api in (("slow", {}), ("unique", {}), ("wedged", {"unknown": [500]})):
             self.serve(habit, api)
             self.play(0)
             self.assertEqual((self.here / "results/latest/twin-calls.json").exists(),
                              habit == "unique")
+
+    def test_it_is_none_if_another_node_takes_the_write(self):
+        self.serve("deposed", {"varies": ["/role"]}, nodes=2)
+        self.write("steps.yaml", STEPS.replace("any}", "any, via: n1}"))
+        self.assertNotIn("server-errors", self.play((0, 1)))
+        self.assertIn('"errors"', (self.here / "results/latest/history.jsonl").read_text())
 
     def test_a_field_can_say_that_a_200_is_a_failure(self):
         self.serve("polite")

@@ -231,7 +231,7 @@ class CodeCoverage(ScratchTarget):
         self.shell("gcc -g -ffunction-sections -Wl,--gc-sections -o app inner/node.c")
         said = self.run_program("test restart.yaml --target ./kv --changed-since HEAD").stdout
         self.assertIn("never ran: inner/node.c:7\n", said)
-        self.assertIn("in no measured program: inner/node.c:17-19\n", said)
+        self.assertIn("never called, or optimised away: inner/node.c:17-19\n", said)
 
     def test_a_separate_debug_file_counts_and_a_program_without_lines_is_named(self):
         self.build(PROGRAM, "-g -Wl,--build-id")

@@ -97,6 +97,12 @@ class Antithesis(WithImages):
         for assertion, code in (("true", 2), (HOLDS, 0), (BROKEN, 1)):
             self.without_templates({"a": {"run": f"{SETUP}; sleep 15; {assertion}; {UP}"}}, code)
 
+    def test_a_spared_service_that_fails_may_have_been_the_workload(self):
+        ended = self.without_templates({
+            "a": {"run": f"{SETUP}; {HOLDS}; {UP}"},
+            "b": {"run": "sleep 2; exit 1", "labels": ["com.antithesis.exclude.faults=all"]}}, 2)
+        self.assertIn("the service b (n2) exited with status 1", ended.stdout)
+
     def test_a_last_command_may_take_minutes(self):
         self.assertIn("sums", self.harness(SETUP, f"sleep 300; {BROKEN}", 1).stdout)
 
@@ -115,13 +121,17 @@ class Antithesis(WithImages):
         self.assertIn('always "sums" was false', ended.stdout)
 
     def test_a_hook_runs_before_those_that_depend_on_its_service(self):
-        hook = {"command": ["sh", "-c", "sleep 3; echo $$WORD >/shared/mark"],
+        hook = {"command": ["sh", "-c", "until test -e /shared/go; do sleep 1; done; "
+                            "echo $$WORD >/shared/mark"],
                 "environment": ["WORD=made"]}
 
         def services():
             return {"a": {"run": UP, "post_start": [hook], "volumes": ["shared:/shared"]},
                     "b": {"run": f"cat /shared/mark; {SETUP}; {HOLDS}; {UP}", "depends_on": ["a"],
-                          "volumes": ["shared:/shared"]}}
+                          "volumes": ["shared:/shared"]},
+                    "c": {"run": UP, "healthcheck": {"test": "true", "interval": "2s"}},
+                    "d": {"run": f"touch /shared/go; {UP}", "volumes": ["shared:/shared"],
+                          "depends_on": {"c": {"condition": "service_healthy"}}}}
         self.without_templates(services(), 0, volumes={"shared": {}})
         self.assertEqual(self.said("n2"), ["made"])
         hook["command"] = "false"

@@ -5,9 +5,12 @@
 #include <algorithm>
 
 #include "harness/api/names.hpp"
+#include "harness/core/failing_call.hpp"
 #include "harness/core/node_numbering.hpp"
 #include "harness/core/op_error.hpp"
 #include "harness/core/tools/interruption.hpp"
+#include "harness/core/tools/trimmed.hpp"
+#include "harness/core/tools/utf8.hpp"
 
 namespace faultline::api {
 namespace {
@@ -29,6 +32,15 @@ std::string without_keys(const std::string& path, const Memory& memory) {
     begin += key.size() + 1;
   }
   return general;
+}
+
+FailingCall failing_call(const Request& request, Time begin, const Sighting& last) {
+  const std::string arguments = json_text(request.arguments);
+  return {request.call->name, arguments, json_text(request.drawn_arguments), last.node,
+          printable(fmt::format("{} {:.120} worked before a fault, and then failed for {:.0f} s "
+                                "although all nodes were ready ({} {:.120})",
+                                request.call->name, arguments, to_seconds(last.time - begin),
+                                last.value, trimmed(last.answer)))};
 }
 
 }  // namespace
@@ -63,7 +75,7 @@ void Comparer::see_reply(NodeId node, const Request& request, const Reply& reply
   if (call.is_read && reply.kind == Reply::Kind::done && !versions_.has_upgrade_begun())
     versions_.learn(call.name, reply.body);
   if (call.is_read) return choice_.see(request);
-  errors_.see(node, request, reply, was_healed);
+  errors_.see(request, reply, was_healed);
   if (reply.kind == Reply::Kind::silent && was_healed && !call.may_wait)
     silent_[call.name] = {node, request};
 }
@@ -100,6 +112,12 @@ Task<Op> Comparer::compare(Op op) {
     const bool is_settled = co_await await_late_writes();
     Op done = completion(op, OpType::info);
     done.value = is_settled ? settled_mark() : Value(kTwinOccasion);
+    co_return done;
+  }
+  if (occasion_of(op) == kErrorsOccasion) {
+    const Value::List failing = co_await retry_failing_calls();
+    Op done = completion(op, OpType::info);
+    done.value = Value::List{kErrorsOccasion, failing};
     co_return done;
   }
   if (!noise_) {
@@ -145,10 +163,6 @@ Task<std::string> Comparer::carry_out(std::string occasion) {
     co_await sleep_until(clock_, clock_.now() + 20 * kMillisecond);
   if (quiet_.is_writing() || !setup_.is_healed()) co_return "clients are writing";
   begun_ = now();
-  if (occasion == kErrorsOccasion) {
-    co_await retry_failing_calls();
-    co_return "";
-  }
   if (read_ != begun_ || clock_.now() > read_at_ + kSecond / 10) {
     health_ = co_await cluster_.await_health();
     if (health_.nodes.empty()) co_return "no node is ready";
@@ -222,32 +236,40 @@ Task<Reply> Comparer::send_again(NodeId node, const Request& request) {
   co_return reply;
 }
 
+// A node may refuse writes in this way because it does not lead, so all are asked. Returns the
+// latest error, unless one of them answers.
+Task<std::optional<Sighting>> Comparer::error_at_all_nodes(const Request& request) {
+  std::optional<Sighting> error;
+  for (const NodeId node : health_.nodes) {
+    const Reply reply = co_await send_again(node, request);
+    if (reply.is_answer()) co_return std::nullopt;
+    if (reply.kind == Reply::Kind::unknown)
+      error = Sighting{node_name(node), clock_.now(), reply.status, bare_text(reply.body)};
+  }
+  co_return error;
+}
+
 // The pauses grow, since each attempt with an unknown outcome may be applied.
-Task<> Comparer::retry_failing_calls() {
+Task<Value::List> Comparer::retry_failing_calls() {
+  Value::List failing;
+  std::vector<Request> left = errors_.suspects();
+  if (left.empty() || !setup_.is_healed() || quiet_.holds_threads()) co_return failing;
+  begun_ = now();
   health_ = co_await cluster_.await_health();
-  if (!health_.is_whole) co_return;
   const Time begin = clock_.now();
   const Time end = std::max(begin, quiet_.reconnected(begin)) + 3 * setup_.recovery_bound;
-  std::vector<ServerErrors::Suspect> left = errors_.suspects();
-  std::vector<Anomaly> failing;
-  for (Duration pause = kSecond / 2; !left.empty() && !is_spoiled(); pause *= 2) {
+  for (Duration pause = kSecond / 2; health_.is_whole && !left.empty() && !is_spoiled();
+       pause *= 2) {
     const bool is_last = clock_.now() >= end;
-    for (const auto& [node, request] : std::exchange(left, {})) {
-      const Reply reply = co_await send_again(node, request);
-      if (reply.kind != Reply::Kind::unknown) continue;
-      if (!is_last) left.push_back({node, request});
-      if (!is_last) continue;
-      failing.push_back({.kind = kFailingCall,
-                         .call = request.call->name,
-                         .arguments = json_text(request.arguments),
-                         .drawn_arguments = json_text(request.drawn_arguments),
-                         .first = {.time = begin},
-                         .second = {node_name(node), clock_.now(), reply.status,
-                                    bare_text(reply.body).substr(0, 200)}});
+    for (const Request& request : std::exchange(left, {})) {
+      const std::optional<Sighting> error = co_await error_at_all_nodes(request);
+      if (error && !is_last) left.push_back(request);
+      if (error && is_last) failing.push_back(failing_call(request, begin, *error).value());
     }
     if (!left.empty()) co_await sleep_until(clock_, std::min(end, clock_.now() + pause));
   }
-  if (!is_spoiled()) outcome_.failing = std::move(failing);
+  if (is_spoiled()) failing.clear();
+  co_return failing;
 }
 
 Task<bool> Comparer::is_never_answered(NodeId node, const Request& request, Anomaly& anomaly) {

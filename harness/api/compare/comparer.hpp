@@ -36,7 +36,8 @@ class Comparer {
   Task<> await_quiet();
   Task<> retry_silent_calls();
   Task<bool> is_never_answered(NodeId node, const Request& request, Anomaly& anomaly);
-  Task<> retry_failing_calls();
+  Task<Value::List> retry_failing_calls();
+  Task<std::optional<Sighting>> error_at_all_nodes(const Request& request);
   Task<Reply> send_again(NodeId node, const Request& request);
   Task<> read_at_rest();
   Task<> read(std::vector<NodeId> nodes, bool follows_fault);

@@ -12,8 +12,7 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Anomaly, kind, call, arguments, drawn_argumen
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Outcome, answers, has_data, anomalies, expired, noise)
 
 Value Outcome::value(const Op& comparison) const {
-  nlohmann::json json = *this;
-  if (!failing.empty()) json["failing"] = failing;
+  const nlohmann::json json = *this;
   return Value::List{occasion_of(comparison),
                      json.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace)};
 }
@@ -23,10 +22,7 @@ std::optional<Outcome> Outcome::of(const Op& event) {
     return std::nullopt;
   const Value::List parts = event.value.items();
   if (parts.size() != 2 || !parts[1].is_text()) return std::nullopt;
-  const nlohmann::json json = nlohmann::json::parse(parts[1].text());
-  auto outcome = json.get<Outcome>();
-  if (json.contains("failing")) json.at("failing").get_to(outcome.failing);
-  return outcome;
+  return nlohmann::json::parse(parts[1].text()).get<Outcome>();
 }
 
 }  // namespace faultline::api

@@ -43,8 +43,6 @@ struct Outcome {
   bool has_data = false;     // One of them has shown the effect of a write.
   std::vector<Anomaly> anomalies = {};
   std::vector<std::string> expired = {};  // These calls' answers have changed without any fault.
-  // These writes keep getting errors. Only a twin can tell whether a fault is the cause.
-  std::vector<Anomaly> failing = {};
   std::map<std::string, std::string> noise = {};  // It was learnt since the last comparison.
 
   // Returns [occasion of the operation, JSON].

@@ -14,24 +14,19 @@ namespace faultline::api {
 
 class ServerErrors {
  public:
-  struct Suspect {
-    NodeId node = 0;
-    Request request;
-  };
-
   explicit ServerErrors(const TestedApi& api) : api_(api) {}  // It must outlive this.
 
   void see_fault() { ++faults_; }
   // Takes each write, and whether no fault was in force meanwhile.
-  void see(NodeId node, const Request& request, const Reply& reply, bool was_healed);
+  void see(const Request& request, const Reply& reply, bool was_healed);
   // Returns the latest failed request of each such call.
-  std::vector<Suspect> suspects() const;
+  std::vector<Request> suspects() const;
 
  private:
   struct OfCall {
     std::optional<std::int64_t> worked_after;  // So many faults came before its latest success.
-    bool errs_by_rule = false;                 // It has had an error before any fault.
-    std::optional<Suspect> failed;
+    bool errs_by_rule = false;  // It has worked, and then had an error, before any fault.
+    std::optional<Request> failed;
   };
 
   const TestedApi& api_;

@@ -4,15 +4,15 @@
 #include <map>
 #include <optional>
 #include <set>
+#include <span>
 
 #include "harness/api/call_op.hpp"
-#include "harness/api/compare/outcome.hpp"
 
 namespace faultline::api {
 namespace {
 
 // Returns the invocations of the writes with these outcomes, in the order of their ends.
-std::vector<Op> writes_in(const History& history, const TestedApi& api,
+std::vector<Op> writes_in(std::span<const Op> history, const TestedApi& api,
                           const std::set<OpType>& outcomes) {
   std::vector<Op> writes;
   std::map<Process, Op> open;
@@ -26,55 +26,62 @@ std::vector<Op> writes_in(const History& history, const TestedApi& api,
   return writes;
 }
 
-// Leaves in `suspects` those that a twin answers after these writes, and never with an error.
-void try_on_twin(std::vector<Op> calls, Time begin, const Twin& twin,
-                 std::vector<Anomaly>& suspects) {
+// These have the names of calls.
+struct TwinAnswers {
+  std::set<std::string> failed;      // A twin has given them an error, or no answer.
+  std::set<std::string> unanswered;  // A twin has not got to their failing request.
+};
+
+void ask_twin(std::vector<Op> calls, const std::vector<FailingCall>& suspects, Time begin,
+              const Twin& twin, TwinAnswers& answers) {
   const std::size_t writes = calls.size();
+  std::set<std::string> open;
   // Without earlier calls, there is nothing that an argument could refer to.
-  for (const Anomaly& one : suspects) {
+  for (const FailingCall& one : suspects) {
     const Json arguments = Json::parse(writes == 0 ? one.arguments : one.drawn_arguments);
-    calls.push_back(invocation(kApiCall, CallOp{one.call, arguments}.value()));
+    calls.push_back(invocation(kApiCall, CallOp{one.name, arguments}.value()));
+    open.insert(one.name);
   }
   for (Op& op : calls) {
     op.time = begin += kMillisecond;
     op.process = 0;
     op.key = kTwinKey;
   }
-  std::set<std::string> answered;
-  std::set<std::string> failed;
   std::size_t position = 0;
   for (const Op& event : twin({.calls = std::move(calls)})) {
     const std::optional<CallOp> done = CallOp::of(event);
     if (!done || event.type == OpType::invoke) continue;
     const bool is_answer = event.type == OpType::ok || event.error == kRefusedCall;
-    if (position++ >= writes && is_answer) answered.insert(done->name);
-    if (event.type == OpType::info) failed.insert(done->name);
+    if (position++ >= writes && is_answer) open.erase(done->name);
+    if (event.type == OpType::info) answers.failed.insert(done->name);
   }
-  std::erase_if(suspects, [&](const Anomaly& one) {
-    return !answered.contains(one.call) || failed.contains(one.call);
-  });
+  answers.unanswered.merge(open);
 }
 
 }  // namespace
 
-std::vector<std::string> calls_that_work_on_twins(const History& history, const TestedApi& api,
-                                                  const Twin& twin) {
-  std::vector<Anomaly> suspects;
-  History before;
-  for (auto event = history.begin(); event != history.end() && suspects.empty(); ++event) {
-    suspects = Outcome::of(*event).value_or(Outcome()).failing;
-    before.push_back(*event);
-  }
-  const auto first = std::ranges::find(history, kApiCall, &Op::f);
+std::vector<TriedCall> try_failing_calls(const History& history, const TestedApi& api,
+                                         const Twin& twin) {
   using Outcomes = std::set<OpType>;
-  for (const Outcomes& outcomes : {Outcomes(), {OpType::ok}, {OpType::ok, OpType::info}}) {
-    if (!suspects.empty())
-      try_on_twin(writes_in(before, api, outcomes), first->time, twin, suspects);
+  const auto first = std::ranges::find(history, kApiCall, &Op::f);
+  std::vector<TriedCall> tried;
+  for (std::size_t event = 0; event < history.size(); ++event) {
+    const std::vector<FailingCall> suspects = FailingCall::in(history[event]);
+    TwinAnswers answers;
+    const auto is_excused = [&](const FailingCall& one) {
+      return answers.failed.contains(one.name);
+    };
+    for (const Outcomes& outcomes : {Outcomes(), {OpType::ok}, {OpType::ok, OpType::info}}) {
+      if (std::ranges::all_of(suspects, is_excused)) break;
+      ask_twin(writes_in(std::span(history).first(event), api, outcomes), suspects, first->time,
+               twin, answers);
+    }
+    for (const FailingCall& one : suspects) {
+      if (is_excused(one) || !answers.unanswered.contains(one.name))
+        tried.push_back({event, one.name, !is_excused(one)});
+    }
   }
-  std::vector<std::string> names;
-  names.reserve(suspects.size());
-  for (const Anomaly& one : suspects) names.push_back(one.call);
-  return names;
+  return tried;
 }
 
 }  // namespace faultline::api

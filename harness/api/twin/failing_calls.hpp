@@ -5,16 +5,16 @@
 // error.
 #pragma once
 
-#include <string>
 #include <vector>
 
 #include "harness/api/tested_api.hpp"
 #include "harness/api/twin/twin.hpp"
+#include "harness/core/failing_call.hpp"
 
 namespace faultline::api {
 
-// Returns the names of the calls in Outcome::failing that work on all twins.
-std::vector<std::string> calls_that_work_on_twins(const History& history, const TestedApi& api,
-                                                  const Twin& twin);
+// Leaves out the failing calls that a twin did not get to answer.
+std::vector<TriedCall> try_failing_calls(const History& history, const TestedApi& api,
+                                         const Twin& twin);
 
 }  // namespace faultline::api

@@ -263,8 +263,14 @@ Verdict replay(const ReplayOptions& options, const ResultFiles& files) {
   const auto attempts = parse_whole("--attempts", options.attempts.value_or("5"), 1, kMostAttempts);
   ReplayOutput teller(recorded, options.json, files);
   watch_signals();
-  return virtual_time ? replay_exactly(recorded, options, teller)
-                      : replay_often(recorded, options, static_cast<int>(attempts), teller);
+  try {
+    return virtual_time ? replay_exactly(recorded, options, teller)
+                        : replay_often(recorded, options, static_cast<int>(attempts), teller);
+  } catch (...) {
+    // An edit may keep the program from starting. The next replay must not take that attempt.
+    (void)recorded.run.make_latest_of(options.results);
+    throw;
+  }
 }
 
 }  // namespace

@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include <nlohmann/json.hpp>
 #include <string_view>
 
@@ -96,7 +98,10 @@ void print_rest(const ShrinkEnd& end) {
     fmt::print("\nThe run had an earlier finding than {}, and the short test has that one: {}\n",
                failure_text(end.seen.name), failure_text(end.failure.name));
   }
-  if (!end.test.steps.empty()) {
+  constexpr std::ptrdiff_t kMaxShownLines = 80;
+  if (const auto lines = std::ranges::count(end.test.steps, '\n'); lines > kMaxShownLines) {
+    fmt::print("\nThe scenario still has {} lines. Give shrink more time with --for.\n\n", lines);
+  } else if (!end.test.steps.empty()) {
     fmt::print("\nThis scenario has {} failure:\n\n{}\n", is_earlier ? "the earlier" : "the same",
                end.test.steps);
   }

@@ -6,6 +6,7 @@
 #include <filesystem>
 #include <fstream>
 
+#include "harness/core/tools/all_of.hpp"
 #include "harness/core/tools/assertion_files.hpp"
 #include "harness/core/tools/exit_status.hpp"
 #include "harness/core/tools/log_note.hpp"
@@ -176,25 +177,25 @@ Result<void> StackLauncher::keep_starting(Member& member) {
 }
 
 // Compose runs them only when it starts a service itself, and not after a crash.
-Task<Result<void>> StackLauncher::run_hooks() {
-  Result<void> done;  // named: g++ 12 takes the temporary for uninitialized
-  for (auto& [id, member] : members_) {
-    if (member.started == kNever || std::exchange(member.has_started, true)) continue;
-    for (const compose_spec::Hook& hook : member.host->service.post_start) {
-      ProgramStart start{id, hook.command, {hook.environment.begin(), hook.environment.end()}};
-      const std::string why = co_await why_failed(std::move(start), kMaxStart, "post_start");
-      if (why.empty()) continue;
-      done = failure_of(member, "cannot start: " + why);
-      co_return done;
-    }
+Task<> StackLauncher::run_hooks(Member& member) {
+  for (const compose_spec::Hook& hook : member.host->service.post_start) {
+    ProgramStart start{
+        member.host->id, hook.command, {hook.environment.begin(), hook.environment.end()}};
+    member.hook_failure = co_await why_failed(std::move(start), kMaxStart, "post_start");
+    if (!member.hook_failure.empty()) co_return;
   }
-  co_return done;
+  member.has_started = true;
 }
 
 Task<Result<void>> StackLauncher::check_health(Member& member) {
   const stack::Health health = health_of(member);
   Clock& clock = environment_.clock();
-  Result<void> done;  // named: as above
+  Result<void> done;  // named: g++ 12 takes the temporary for uninitialized
+  // A hook may wait for other services, so it runs beside their starts.
+  if (member.started != kNever && !member.has_started && !std::exchange(member.runs_hooks, true))
+    detail::start(co_await asio::this_coro::executor, run_hooks(member));
+  if (!member.hook_failure.empty())
+    done = failure_of(member, "cannot start: " + member.hook_failure);
   if (is_up(member) || !member.has_started || member.ended != kNever ||
       clock.now() < member.next_check) {
     co_return done;
@@ -230,7 +231,6 @@ Task<Result<void>> StackLauncher::begin_with(std::vector<std::string> /*images*/
       if (done) done = keep_starting(member);
       if (done) done = co_await check_health(member);
     }
-    if (done) done = co_await run_hooks();
     const auto is_late = [this](const auto& entry) { return !is_up(entry.second); };
     const auto late = std::ranges::find_if(members_, is_late);
     if (!done || late == members_.end()) break;
@@ -262,8 +262,7 @@ Task<std::set<std::string>> StackLauncher::find_jobs(std::set<std::string> candi
   Clock& clock = environment_.clock();
   Time deadline = clock.now() + kMaxStart;
   for (bool goes_on = true; goes_on && clock.now() < deadline;) {
-    const Result<void> hooked = co_await run_hooks();
-    bool has_failed = !hooked;  // The test itself reports that.
+    bool has_failed = false;  // The test itself reports that.
     bool is_undecided = false;
     bool have_all_started = true;
     for (auto& [id, member] : members_) {
@@ -295,6 +294,7 @@ void StackLauncher::watch_helpers() {
   for (auto& [id, member] : members_) {
     if (stack_.is_node(id)) continue;
     if (look_at_end(member) && !member.has_completed() && !std::exchange(member.has_failed, true)) {
+      if (!member.is_restarted()) lost_helper_ = name_of(member) + " " + member.end;
       require_answer(
           {{"do", "say"},
            {"text", fmt::format("{} {} at {:.1f} s; it is no node, so that is not judged",

@@ -36,6 +36,7 @@ class StackLauncher final : public ServicePower, private ProgramPower {
   Task<std::string> why_unhealthy(NodeId node) override;
   Task<Result<void>> await_setup() override;
   void sync(NodeId node) override;
+  std::string lost_helper() const override { return lost_helper_; }
   ProgramPower& test_commands() override { return *this; }
 
   // Starts the services in place of begin_with(), and returns those of the candidates that are
@@ -51,6 +52,8 @@ class StackLauncher final : public ServicePower, private ProgramPower {
     ProgramStart command = {};  // What it lacks comes from the service and the image.
     Time started = kNever;
     bool has_started = false;  // It was started, and its hooks have run.
+    bool runs_hooks = false;
+    std::string hook_failure = {};
     Time ended = kNever;  // when its end was seen
     std::string end = {};
     int restarts = 0;
@@ -76,7 +79,7 @@ class StackLauncher final : public ServicePower, private ProgramPower {
   bool is_up(const Member& member) const;
   bool look_at_end(Member& member);  // Returns true if it has ended just now.
   Result<void> keep_starting(Member& member);
-  Task<Result<void>> run_hooks();
+  Task<> run_hooks(Member& member);
   // Runs the command of a field, if there is one. Returns an empty text if it succeeds.
   Task<std::string> why_failed(ProgramStart start, Duration timeout, const char* field);
   Task<Result<void>> check_health(Member& member);
@@ -86,6 +89,7 @@ class StackLauncher final : public ServicePower, private ProgramPower {
   const stack::Stack& stack_;
   VirtualEnvironment& environment_;
   std::map<NodeId, Member> members_;
+  std::string lost_helper_;
   std::size_t commands_ = 0;  // that were started
 };
 

@@ -5,8 +5,10 @@
 #include <climits>
 #include <utility>
 
+#include "harness/core/api_driver.hpp"
 #include "harness/plan/environment_traits.hpp"
 #include "harness/planning/assembly.hpp"
+#include "harness/registry/api_targets.hpp"
 #include "harness/scenario/scenario_reader.hpp"
 
 namespace faultline {
@@ -42,6 +44,13 @@ class DraftChoice {
     draft.scenario.is_lenient |= turns > 1;
     draft.scenario.steps = with_optional_steps(draft.scenario.steps, trials_.unplayed_steps(draft));
     draft.turns = turns;
+    // A single node has no other to be compared with, so once fixed it needs the last restart.
+    const auto compares_alone = [](const scenario::Step& step) {
+      return step.verb == "compare" && step.get("across", "nodes") != Value("nodes") &&
+             step.get("across") != Value(kErrorsOccasion);
+    };
+    if (tests_api(draft.options) && draft.options.is_in_virtual_time() && draft.options.nodes == 1)
+      draft.options.all_lead |= std::ranges::none_of(draft.scenario.steps, compares_alone);
     return draft;
   }
 

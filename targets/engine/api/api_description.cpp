@@ -191,6 +191,7 @@ class ApiReader {
   void read_failure(const Place& place) {
     constexpr const char* kForm = R"({"json": "/error"} or {"json": "/ok", "unless": true})";
     Fields fields(place, kForm);
+    if (!place.value().is_object()) return;
     const auto json = fields.find("json");
     if (!json) return place.refuse(fmt::format("expected {}", kForm));
     api_.failure = {parts_.pointer(*json)};

@@ -32,6 +32,9 @@ class CommandClient final : public Client {
   Task<Op> invoke(Op op) override {
     if (op.f == test_commands::kNodesReady) {
       const std::string why = co_await runs_->why_not_ready();
+      const ServicePower* const services = service_power(environment_);
+      if (!runs_->has_commands && services != nullptr && !services->lost_helper().empty())
+        op.value = services->lost_helper();
       co_return completion(op, why.empty() ? OpType::ok : OpType::fail, Symbol::of(why));
     }
     const std::optional<CommandRole> role = test_commands::role_of(op.f.name());

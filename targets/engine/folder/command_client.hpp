@@ -18,6 +18,7 @@ struct CommandRuns {
   std::string folder;  // of the commands, its full path
   // Returns why not all nodes are up, or an empty text.
   std::function<Task<std::string>()> why_not_ready;
+  bool has_commands = true;
   Time end = 0;                   // of the main phase: drivers and `anytime_` commands stop then,
   Duration least = 10 * kSecond;  // but not before they have had so long
   Duration patience = 600 * kSecond;  // with the commands that run before and after that phase

@@ -338,7 +338,8 @@ class FolderTarget final : public Target, private VersionPower {
     for (const StatedDescription& stated : description_.stated) {
       if (stated.name != options_.workload || stated.commands.empty()) continue;
       commands_ = std::make_shared<CommandRuns>(
-          CommandRuns{stated.name, stated.commands, [this] { return readiness_->why_any_down(); }});
+          CommandRuns{stated.name, stated.commands, [this] { return readiness_->why_any_down(); },
+                      stated.table.operations.size() > 1});
     }
   }
 
