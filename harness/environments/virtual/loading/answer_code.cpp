@@ -124,10 +124,6 @@ struct Pieces {
   return made;
 }
 
-[[gnu::always_inline]] inline std::size_t slot_of(const Known& known, std::uint64_t descriptor) {
-  return (known.first_slot + static_cast<std::uint32_t>(descriptor)) % Known::kSlots;
-}
-
 [[gnu::always_inline]] inline std::size_t size_of(const Pieces& pieces) {
   constexpr std::size_t kMost = std::size_t{1} << 40;  // so that a sum of them does not overflow
   std::size_t size = 0;
@@ -140,7 +136,7 @@ struct Pieces {
 
 [[gnu::always_inline]] inline Outcome read(Known& known, const Pieces& pieces, bool only_looks) {
   const std::uint64_t descriptor = known.registers.rdi;
-  const std::size_t slot = slot_of(known, descriptor);
+  const std::size_t slot = known.slot_of(descriptor);
   std::uint64_t& state = known.descriptors[slot];
   const std::uint64_t flags = state ^ known.process ^ descriptor;
   const std::size_t wanted = size_of(pieces);
@@ -170,7 +166,7 @@ struct Pieces {
 
 // Notes that epoll_wait() is to give this notice. False: it is not known what else it would give.
 [[gnu::always_inline]] inline bool tell(Known& known, const Known::Notice& notice) {
-  const std::uint64_t events = known.descriptors[slot_of(known, notice.epoll)];
+  const std::uint64_t events = known.descriptors[known.slot_of(notice.epoll)];
   if (events != (known.process | Known::kNoEvent | notice.epoll)) return false;
   Known::Notice* const told = known.told.data();
   for (std::size_t i = 0; i < known.told_count; ++i) {
@@ -184,7 +180,7 @@ struct Pieces {
 
 // What was written can be read in the same program at once, behind what is there.
 [[gnu::always_inline]] inline void echo(Known& known, std::uint64_t reader, std::size_t size) {
-  const std::size_t slot = slot_of(known, reader);
+  const std::size_t slot = known.slot_of(reader);
   std::uint64_t& state = known.descriptors[slot];
   Known::Input& found = known.found[slot];
   const auto buffer = static_cast<std::uint32_t>(known.request_count);
@@ -203,7 +199,7 @@ struct Pieces {
 
 [[gnu::always_inline]] inline Outcome write(Known& known, const Pieces& pieces, Outcome otherwise) {
   const std::uint64_t descriptor = known.registers.rdi;
-  const std::size_t slot = slot_of(known, descriptor);
+  const std::size_t slot = known.slot_of(descriptor);
   const std::size_t size = size_of(pieces);
   std::uint64_t& room = known.room[slot];
   const std::uint64_t flags = known.writable[slot] ^ known.process ^ descriptor;
@@ -250,7 +246,7 @@ struct Pieces {
 
 [[gnu::always_inline]] inline Outcome wait_for_event(Known& known) {
   const Known::Registers& its = known.registers;
-  const std::uint64_t state = known.descriptors[slot_of(known, its.rdi)];
+  const std::uint64_t state = known.descriptors[known.slot_of(its.rdi)];
   const bool is_known =
       state == (known.process | Known::kNoEvent | its.rdi) && known.is_unknown == 0;
   if (!is_known) return ask(known);
@@ -301,7 +297,7 @@ struct Pieces {
   copy(known.buffers[known.request_count].data(), at<void>(its.rdx), sizeof(itimerspec));
   request(known, its.rdi, its.rsi, Known::Request::set_timer);
   if (known.after_timer != 0) {
-    known.descriptors[slot_of(known, known.after_timer)] = known.after_timer;
+    known.descriptors[known.slot_of(known.after_timer)] = known.after_timer;
   }
   return answer(known, 0);
 }

@@ -27,10 +27,11 @@ void KnownAnswers::Registers::copy_to(user_regs_struct& regs) const {
   regs.r15 = r15;
 }
 
-void KnownAnswers::begin(std::uint32_t its_process, std::uint64_t its_memory) {
+void KnownAnswers::begin(std::uint32_t its_process, std::uint64_t its_memory, bool of_controller) {
   constexpr std::uint64_t kFar = 601;  // the slots of two processes seldom meet
   process = std::uint64_t{its_process} << 32;
   first_slot = its_process * kFar;
+  is_controller = of_controller;
   memory = key_of_futex(its_memory, 0);
   first_futex = its_memory * kFar;
 }
@@ -48,7 +49,7 @@ KnownAnswers::Notice KnownAnswers::notice_of(int descriptor, const File& file) c
 void KnownAnswers::note(int descriptor, File& file) {
   const std::uint64_t key = process | static_cast<std::uint32_t>(descriptor);
   const std::uint64_t kind = file.is_counter() ? kCounter : 0;
-  const std::size_t slot = (first_slot + static_cast<std::uint32_t>(descriptor)) % kSlots;
+  const std::size_t slot = slot_of(static_cast<std::uint32_t>(descriptor));
   file.forget();
   if (file.descriptors != 1) return;  // others may read and write there
   if (const std::size_t more = file.room(); more > 0) {
@@ -70,7 +71,9 @@ void KnownAnswers::note(int descriptor, File& file) {
   } else {
     const std::string_view input = file.input();
     if (input.empty() || input.size() > kLongest) return;
-    const std::uint64_t next = next_input++ % kMostInputs;
+    const std::uint64_t next = is_controller
+                                   ? kMostInputs + next_controller_input++ % kControllerInputs
+                                   : next_input++ % kMostInputs;
     const auto buffer = static_cast<std::uint32_t>(kMostRequests + next);
     const std::size_t before = std::exchange(owners.at(next), slot);
     const bool is_in_use = (descriptors.at(before) & kInput) != 0;
@@ -84,7 +87,7 @@ void KnownAnswers::note(int descriptor, File& file) {
 
 void KnownAnswers::note_no_event(int descriptor, File& epoll) {
   const auto number = static_cast<std::uint32_t>(descriptor);
-  std::uint64_t& slot = descriptors.at((first_slot + number) % kSlots);
+  std::uint64_t& slot = descriptors.at(slot_of(number));
   epoll.forget();
   slot = process | kNoEvent | number;
   epoll.is_known(slot);
@@ -95,7 +98,7 @@ void KnownAnswers::note_no_event_after_timer(int descriptor, File& epoll) {
   epoll.forget();
   after_timer = process | kNoEvent | number;
   epoll.is_known(after_timer);
-  epoll.is_known(descriptors.at((first_slot + number) % kSlots));
+  epoll.is_known(descriptors.at(slot_of(number)));
 }
 
 // Returns a key that matches nothing if the number of the memory is too large for a slot.

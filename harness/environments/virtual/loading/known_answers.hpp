@@ -28,6 +28,10 @@ struct KnownAnswers {
   static constexpr std::size_t kLongest = 4096;  // bytes that are read or written
   static constexpr std::size_t kMostRequests = 32;
   static constexpr std::size_t kMostInputs = 64;
+  // The controller has slots and inputs of its own, behind those of all others. It has other files
+  // in a run from a schedule, so it must never take the place of what another program knows.
+  static constexpr std::size_t kControllerSlots = 1024;
+  static constexpr std::size_t kControllerInputs = 32;
   static constexpr std::size_t kMostNotices = 8;
   // Flags beside a descriptor in its slot: what its next read finds. Neither: read() finds nothing.
   static constexpr std::uint64_t kNoEvent = std::uint64_t{1} << 31;  // epoll_wait() finds nothing
@@ -71,7 +75,7 @@ struct KnownAnswers {
     std::uint16_t end = 0;
   };
   template <class T>
-  using Slots = std::array<T, kSlots>;
+  using Slots = std::array<T, kSlots + kControllerSlots>;
   using Bytes = std::array<char, kLongest>;
 
   alignas(16) std::array<char, 2048> stack{};  // of the code
@@ -94,6 +98,7 @@ struct KnownAnswers {
   Duration cost = 0;              // of a call
   std::uint64_t process = 0;      // in the upper half
   std::uint64_t first_slot = 0;   // of the process
+  bool is_controller = false;
   std::uint64_t memory = 0;       // which it shares with others, in the upper 16 bits
   std::uint64_t first_futex = 0;  // slot
   std::uint64_t shared_waiters = 0;  // threads that another process might wake
@@ -101,6 +106,7 @@ struct KnownAnswers {
   std::uint64_t after_timer = 0;  // a state of `descriptors` that holds once the timer is set
   std::uint64_t request_count = 0;  // that are not carried out
   std::uint64_t next_input = 0;
+  std::uint64_t next_controller_input = 0;
   std::uint64_t is_unknown = 0;  // what epoll_wait() and read() find, since something was written
   std::uint64_t told_count = 0;
   std::array<Notice, kMostNotices> told{};  // that epoll_wait() has not given yet
@@ -119,10 +125,14 @@ struct KnownAnswers {
   Slots<Input> found{};                // by kInput
   std::array<Request, kMostRequests> requests{};
   // What requests write, then what read() finds.
-  std::array<Bytes, kMostRequests + kMostInputs> buffers{};
-  std::array<std::size_t, kMostInputs> owners{};  // the slots that have them
+  std::array<Bytes, kMostRequests + kMostInputs + kControllerInputs> buffers{};
+  std::array<std::size_t, kMostInputs + kControllerInputs> owners{};  // the slots that have them
 
-  void begin(std::uint32_t its_process, std::uint64_t its_memory);
+  void begin(std::uint32_t its_process, std::uint64_t its_memory, bool of_controller = false);
+  [[gnu::always_inline]] std::size_t slot_of(std::uint64_t descriptor) const {
+    const auto number = static_cast<std::uint32_t>(descriptor);
+    return is_controller ? kSlots + number % kControllerSlots : (first_slot + number) % kSlots;
+  }
   // Notes what the running process will find if it reads or writes that file next.
   void note(int descriptor, File& file);
   void note_no_event(int descriptor, File& epoll);

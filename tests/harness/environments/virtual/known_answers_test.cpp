@@ -75,6 +75,24 @@ TEST_F(KnownAnswersTest, InputIsForgottenWhenItsBufferIsUsedAgain) {
   EXPECT_EQ(answers->descriptors.at(slot(kIn)), 0U);
 }
 
+TEST_F(KnownAnswersTest, TheControllerTakesNothingFromOtherPrograms) {
+  pipe.writer->write("abc");
+  ASSERT_TRUE(knows_input());
+  answers->note(kOut, *pipe.writer);
+  answers->begin(2, 2, true);
+  Process controller;
+  controller.index = 2;
+  for (int descriptor = 0; descriptor < static_cast<int>(KnownAnswers::kSlots); ++descriptor) {
+    const auto counter = std::make_shared<EventCounter>(1, false);
+    counter->nonblocking = true;
+    controller.open(descriptor, counter);
+    answers->note(descriptor, *counter);
+  }
+  answers->begin(1, 1);
+  EXPECT_EQ(answers->descriptors.at(slot(kIn)), answers->process | kIn | KnownAnswers::kInput);
+  EXPECT_EQ(answers->writable.at(slot(kOut)), answers->process | kOut);
+}
+
 TEST_F(KnownAnswersTest, AnEventIsForeseenOnlyForOneEdgeTriggeredWatchOfTheSameProcess) {
   const auto is_foreseen = [&] {
     answers->note(kIn, *pipe.reader);
