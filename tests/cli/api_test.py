@@ -102,7 +102,8 @@ class Api(ScratchTarget):
         self.edit("service.py", NEW_KEY, NEW_KEY + '            threading.Timer('
                   '4, self.serve, ["DELETE", "/tickets/" + key, {}]).start()\n')
         steps = OPEN + "- compare\n- await: 5s\n- compare"
-        self.play(steps, FIXED + " --no-all-lead")
+        # The only ticket expires, so no data are left that could be compared.
+        self.assertIn("UNKNOWN: no compared read", self.play(steps, FIXED + " --no-all-lead", 2))
         self.edit("target.json", '"fail"', '"data": ["findTickets"], "fail"')
         self.assertRegex(self.play(steps, code=1), "INVALID: findTickets .* later")
 

@@ -225,11 +225,11 @@ class Services(WithImages):
         self.assertEqual(self.said(), ["/own: /v:", "/own: /v: its"])
 
     def test_a_program_sees_neither_other_processes_nor_the_machine(self):
-        self.compose({"a": {"run": "sleep 1; ps -o comm | xargs; ulimit -u; cat /proc/1/cmdline "
-                                   f"/proc/interrupts 2>&1 | grep -c 'No such'; {UP}"},
+        self.compose({"a": {"run": "sleep 1; ps -o comm >/ps; xargs </ps; ulimit -u; cat "
+                                   "/proc/1/cmdline /proc/interrupts 2>&1 | grep -c 'No such'; " + UP},
                       "b": {"run": "echo up; exec nc -l -p 1"}})
         self.short_test()
-        self.assertEqual(self.said(), ["COMMAND sh ps xargs", "unlimited", "2"])
+        self.assertEqual(self.said(), ["COMMAND sh ps", "unlimited", "2"])
 
     def test_the_crash_of_a_helper_is_noted_once_although_it_is_restarted(self):
         self.compose({"a": {"run": UP},

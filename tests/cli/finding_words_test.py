@@ -175,7 +175,8 @@ class FindingWords(ScratchTarget):
         self.need_virtual_time()
         panic = r"echo up; printf 'panic: %s\n\ngoroutine 1 [running]:\n' $(echo $0 | tr 12 ab)"
         self.describe(nodes=2, env="virtual", start=["sh", "-c", panic + "; sleep 999", "{number}"])
-        self.list_bugs({"identities": ["panic: *"]}, {"identities": ["panic: b*"]})
+        self.list_bugs(*({"kinds": ["node-crashed"], "identities": [pattern]}
+                         for pattern in ("panic: *", "panic: b*")))
         self.run_program("campaign --target kv --nemesis none --time-limit 1 --seeds 1 --dir c", 1)
         journal = (self.here / "c/campaign.jsonl").read_text().splitlines()
         findings = next(one["findings"] for one in map(json.loads, journal) if "findings" in one)

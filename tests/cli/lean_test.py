@@ -59,8 +59,9 @@ for op in map(json.loads, sys.stdin):
 OBSERVER = """
 import ctypes, fcntl, os, signal, socket, sys, threading, time
 
-def say(*what):
-    sys.stdout.write(f"{time.monotonic_ns()} {what}\\n")
+def say(*what, lock=threading.Lock()):
+    with lock:  # Without it, Python may write bytes that no thread has given it.
+        sys.stdout.write(f"{time.monotonic_ns()} {what}\\n")
 
 def look(*paths):
     for path in paths * 3:

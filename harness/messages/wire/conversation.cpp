@@ -188,7 +188,9 @@ std::vector<WireMessage> read_datagram(std::string_view bytes, const ProtoSchema
   if (values.empty()) {
     ValueStream stream(schema, std::nullopt, false);
     stream.read(bytes, values);
-    if (!stream.pending().empty()) values.clear();
+    // A text with its length in front may still end in a line break, or in a netstring's comma.
+    if (stream.pending().find_first_not_of(is_text ? "\r\n," : "") != std::string_view::npos)
+      values.clear();
     format = stream.format().value_or(format);
   }
   // One byte often names the type of the value that follows it.

@@ -8,6 +8,7 @@
 #include "harness/core/api_driver.hpp"
 #include "harness/plan/environment_traits.hpp"
 #include "harness/planning/assembly.hpp"
+#include "harness/recordings/recorded_run.hpp"
 #include "harness/registry/api_targets.hpp"
 #include "harness/scenario/scenario_reader.hpp"
 
@@ -16,14 +17,14 @@ namespace {
 
 class DraftChoice {
  public:
-  DraftChoice(const std::vector<Candidate>& chain, DraftTrials& trials, bool may_loop)
+  DraftChoice(const std::vector<FailedDraft>& chain, DraftTrials& trials, bool may_loop)
       : chain_(chain), trials_(trials), may_loop_(may_loop) {}
 
   MeasuredDraft choose() {
     constexpr std::size_t kMaxReadable = 17;
     MeasuredDraft result;
     for (std::size_t back = 1; back < 3 * chain_.size() && !result.is_reliable(); back *= 3) {
-      const Candidate& candidate = chain_[chain_.size() - std::min(back, chain_.size())];
+      const FailedDraft& candidate = chain_[chain_.size() - std::min(back, chain_.size())];
       if (result.tally.rate.failed > 0 &&
           candidate.draft.size() > std::max(kMaxReadable, chain_.back().draft.size()))
         break;
@@ -71,7 +72,7 @@ class DraftChoice {
   // number that reaches its failure. So the loop then gets four times the turns that any run has
   // needed, since an edit of the program may make the bug rarer. Other runs cost all of their
   // turns.
-  DraftTally measure_loop(const Candidate& candidate) {
+  DraftTally measure_loop(const FailedDraft& candidate) {
     constexpr int kMaxSteps = 2000;
     const int most = std::max(2, kMaxSteps / static_cast<int>(candidate.draft.size() + 2));
     const bool ends_early = stop_reason(candidate.run.history) == kViolation;
@@ -93,7 +94,7 @@ class DraftChoice {
 
   // A test without a loop is easier to read, if it fails every time. The form in which the
   // candidate has failed is measured first, since time may run out.
-  DraftTally with_best_turns(const Candidate& candidate, bool may_go_back) {
+  DraftTally with_best_turns(const FailedDraft& candidate, bool may_go_back) {
     const Draft& draft = candidate.draft;
     if (!can_loop(draft.scenario.steps) || !may_loop_) return measure(settled(draft, draft.turns));
     if (draft.turns > 0) {
@@ -124,14 +125,14 @@ class DraftChoice {
     return trials_.measure(sound, runs, has_passed).passed == runs;
   }
 
-  const std::vector<Candidate>& chain_;
+  const std::vector<FailedDraft>& chain_;
   DraftTrials& trials_;
   const bool may_loop_;
 };
 
 }  // namespace
 
-MeasuredDraft choose_draft(const std::vector<Candidate>& chain, DraftTrials& trials,
+MeasuredDraft choose_draft(const std::vector<FailedDraft>& chain, DraftTrials& trials,
                            bool may_loop) {
   return DraftChoice(chain, trials, may_loop).choose();
 }

@@ -18,14 +18,14 @@ enum class Trust : std::uint8_t {
   sure     // It has no loop, and has failed with every seed so far.
 };
 
-struct Candidate {
+struct FailedDraft {
   Draft draft;
   DraftFailure run;
   Trust trust = Trust::none;
 };
 
 struct MeasuredDraft {
-  const Candidate* candidate = nullptr;
+  const FailedDraft* candidate = nullptr;
   DraftTally tally = {};
 
   double share() const { return tally.rate.failed / (tally.rate.tried + 1.0); }
@@ -37,6 +37,7 @@ struct MeasuredDraft {
 // `chain` has the accepted candidates, the shortest one last. Each may have been lucky, so this
 // goes back if the rate has dropped. The result has no candidate if the test fails without its bug,
 // too.
-MeasuredDraft choose_draft(const std::vector<Candidate>& chain, DraftTrials& trials, bool may_loop);
+MeasuredDraft choose_draft(const std::vector<FailedDraft>& chain, DraftTrials& trials,
+                           bool may_loop);
 
 }  // namespace faultline

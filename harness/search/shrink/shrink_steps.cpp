@@ -83,7 +83,7 @@ class StepShrinker {
 
   // Returns the first of the drafts from `next` on that fails, and moves `next` past it. A draft
   // without a loop gets more seeds instead of more turns.
-  std::optional<Candidate> next_failing(
+  std::optional<FailedDraft> next_failing(
       std::size_t& next, std::size_t end, std::size_t seeds,
       const std::function<std::optional<Draft>(std::size_t)>& at) {
     const auto draft_at = [&](std::size_t number) {
@@ -94,12 +94,12 @@ class StepShrinker {
     auto found = trials_.first_failing(next * seeds, end * seeds, draft_at);
     next = found ? found->first / seeds + 1 : end;
     if (!found) return std::nullopt;
-    Candidate candidate{*draft_at(found->first), std::move(found->second)};
+    FailedDraft candidate{*draft_at(found->first), std::move(found->second)};
     candidate.trust = trust_in(candidate, static_cast<int>(seeds));
     return candidate;
   }
 
-  Trust trust_in(const Candidate& candidate, int seeds) {
+  Trust trust_in(const FailedDraft& candidate, int seeds) {
     const Draft& draft = candidate.draft;
     // A long draft has few turns, and gets more as it shrinks.
     if (draft.turns > 0 && (draft.turns < kTurns || 4 * candidate.run.turns <= 3 * draft.turns))
@@ -120,7 +120,7 @@ class StepShrinker {
     const int most = drafts.front().options.is_in_virtual_time() ? kMaxEffort / 2 : 2;
     for (effort_ = 1; effort_ <= most && !trials_.is_stopped(); effort_ *= 2) {
       for (std::size_t next = 0; next < drafts.size();) {
-        std::optional<Candidate> found =
+        std::optional<FailedDraft> found =
             next_failing(next, drafts.size(), static_cast<std::size_t>(effort_), draft_at);
         if (found && (chain_.empty() || found->trust > trust())) chain_ = {std::move(*found)};
         if (found && (trust() > Trust::none || best().turns > 0)) return;
@@ -130,7 +130,7 @@ class StepShrinker {
   }
 
   void turn_to_stand_ins() {
-    std::vector<Candidate> own = std::exchange(chain_, {});
+    std::vector<FailedDraft> own = std::exchange(chain_, {});
     find_beginning(search_.stand_ins);
     effort_ = 1;
     is_stand_in_ = !chain_.empty();
@@ -262,7 +262,7 @@ class StepShrinker {
   const StepSearch& search_;
   const std::chrono::steady_clock::time_point begin_ = std::chrono::steady_clock::now();
   DraftTrials trials_;
-  std::vector<Candidate> chain_;  // the accepted candidates, the best one last
+  std::vector<FailedDraft> chain_;  // the accepted candidates, the best one last
   int effort_ = 1;
   bool is_stand_in_ = false;
 };

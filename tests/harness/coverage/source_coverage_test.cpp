@@ -41,14 +41,15 @@ TEST(SharedProbes, KeepWhatAKilledForkHasReached) {
   probes.find(7)->reach(2, 42);
   EXPECT_THAT(probes.find(7)->log(), ElementsAre(3));
   const SourceCoverage coverage = probes.collect();
+  // The line that declares a function has run if any of its lines has.
   EXPECT_THAT(coverage.files.at("/src/kv.c").lines,
-              ElementsAre(Pair(1, 0), Pair(2, 42), Pair(6, 0)));
+              ElementsAre(Pair(1, 42), Pair(2, 42), Pair(6, 0)));
   EXPECT_EQ(lcov_of(coverage, {}),
             "TN:\nSF:/src/kv.c\nFN:1,put\nFN:5,get\nFNDA:1,put\nFNDA:0,get\nFNF:2\nFNH:1\n"
-            "DA:1,0\nDA:2,1\nDA:6,0\nLF:3\nLH:1\nend_of_record\n");
+            "DA:1,1\nDA:2,1\nDA:5,0\nDA:6,0\nLF:4\nLH:2\nend_of_record\n");
   EXPECT_THAT(words_of(coverage),
-              ElementsAre("33 % of the lines ran (1 of 3), and 1 of 2 functions",
-                          "most lines that never ran: kv.c (2 of 3)",
+              ElementsAre("66 % of the lines ran (2 of 3), and 1 of 2 functions",
+                          "most lines that never ran: kv.c (1 of 3)",
                           "largest functions that never ran: get (1 line)"));
 }
 
