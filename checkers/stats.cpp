@@ -164,8 +164,8 @@ std::string without_success(const CountsByName& kinds) {
 // The ops that look at what others did.
 struct Looks {
   Counts counts;
-  Symbol f;            // of the last one
-  bool found = false;  // something, any of them
+  Symbol f;                    // of the last one
+  bool found = false;          // something, any of them
   bool may_hold_zero = false;  // A client has written 0, so that is a value like any other.
 
   void add(const Op& op) {
@@ -190,7 +190,7 @@ class Stats final : public Checker {
     Counts all;
     CountsByName by_f;
     std::vector<Counts*> by_id;  // the same, by the id of the name
-    Counts writing;  // transactions: others only read
+    Counts writing;              // transactions: others only read
     Looks looks;
     bool changed = false;  // something, as far as is known
     for (const Op& op : history) {

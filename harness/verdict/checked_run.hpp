@@ -21,11 +21,11 @@ struct TargetRules {
   bool is_folder = false;  // so its clients are the user's
   bool has_ready = false;  // its target.json has that field
   bool has_leader = false;
-  bool restarts = false;  // a node whose program ends is started again
+  bool restarts = false;                     // a node whose program ends is started again
   std::vector<std::string> restarted_nodes;  // These are, by the policy of their service.
   std::vector<std::string> awaiting_nodes;  // Those of them that depend on a node of another image.
   std::vector<std::string> upgraded_nodes;  // If there are any, the others have no versions.
-  bool uses_tcp = true;   // between nodes, if they are real programs
+  bool uses_tcp = true;                     // between nodes, if they are real programs
   CrashPatterns patterns;
   // A node need not come back if one of these nemeses has hit it, or in any case.
   std::vector<std::string> may_stay_down_after;
@@ -52,8 +52,8 @@ struct CheckedRun {
   // Returns when a node printed the line of its log with that number, if that is known.
   std::function<std::optional<Time>(const std::string& node, std::size_t)> time_of_line = nullptr;
   Watch watch = {};
-  bool shares_data = false;     // Its workload is one in which clients can race.
-  std::string why_halted = {};  // why the history breaks off, if that is known
+  bool shares_data = false;                  // Its workload is one in which clients can race.
+  std::string why_halted = {};               // why the history breaks off, if that is known
   std::vector<std::string> situations = {};  // Its scenario is meant to reach these.
 
   bool is_scripted() const { return has_schedule || plan.has_steps(); }

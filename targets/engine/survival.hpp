@@ -63,8 +63,8 @@ struct ConditionalPromise {
 
 // All lists are empty if the target does not say what it survives.
 struct Survival {
-  std::vector<std::string> promised;  // The seed draws these ingredients,
-  std::vector<std::string> excluded;  // and never these.
+  std::vector<std::string> promised;                 // The seed draws these ingredients,
+  std::vector<std::string> excluded;                 // and never these.
   std::vector<ConditionalPromise> conditional = {};  // These are in neither list.
 
   // Returns what the target survives with the settings that a plan gives.

@@ -198,7 +198,7 @@ class ConsoleReader {
   LogLine parsed_;
   std::string scratch_;
   SkippedLines skipped_;
-  std::uint32_t boundary_ = 0;       // the line between two tests, behind the first op
+  std::uint32_t boundary_ = 0;  // the line between two tests, behind the first op
 };
 
 }  // namespace

@@ -84,8 +84,8 @@ class Player {
  private:
   struct Outcome {
     bool has_happened = true;
-    std::string text = {};  // This says what happened, or why it did not.
-    bool is_unmet = false;  // The nodes could have ended a wait that the step expects to end.
+    std::string text = {};   // This says what happened, or why it did not.
+    bool is_unmet = false;   // The nodes could have ended a wait that the step expects to end.
     bool is_denied = false;  // The step has done its part, and correct nodes may refuse the rest.
   };
   // These hold for the whole scenario.

@@ -64,7 +64,7 @@ struct Question {
   Url http;
   Command client;
   std::string function;  // The client is asked for this: "ready", "leader" or "contents".
-  std::string json;  // where it stands in the answer, a JSON pointer; empty: all of it
+  std::string json;      // where it stands in the answer, a JSON pointer; empty: all of it
   // Where a number stands that belongs to it: of a leader its term, of contents their position;
   // empty: nowhere.
   std::string number;
@@ -234,11 +234,11 @@ struct TargetDescription : NodeDescription {
   std::vector<Role> roles;  // There is at least one. Those with clients come first.
   Command install;
   std::vector<Template> shared;  // folders of this machine that nodes and clients may change
-  Settable<bool> sync;  // All disks are synced when the cluster is up.
+  Settable<bool> sync;           // All disks are synced when the cluster is up.
   bool states_sync = false;
   Timeouts timeouts;
   bool keeps_clients = false;  // A client's program lives on after an info.
-  bool restart = false;  // a node whose program has ended is started again
+  bool restart = false;        // a node whose program has ended is started again
   bool has_one_key = false;
   std::string usual_environment;  // It is empty unless the file has "env".
   std::optional<Bootstrap> bootstrap;
@@ -253,7 +253,7 @@ struct TargetDescription : NodeDescription {
   std::shared_ptr<const ApiDescription> api;  // It is null unless the file has that field.
   PromisedLevels promises;
   Survival survival;
-  int min_nodes = 0;           // See TargetEntry.
+  int min_nodes = 0;  // See TargetEntry.
   SnapshotSign snapshot;
   std::vector<std::string> covered_paths;     // See coverage::PathFilter.
   std::optional<messages::Mapping> protocol;  // Its decoder is empty,
