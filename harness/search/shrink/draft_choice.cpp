@@ -77,8 +77,9 @@ class DraftChoice {
     const int most = std::max(2, kMaxSteps / static_cast<int>(candidate.draft.size() + 2));
     const bool ends_early = stop_reason(candidate.run.history) == kViolation;
     Draft draft = settled(candidate.draft, std::min((ends_early ? 8 : 2) * kTurns, most));
-    DraftTally tally = measure(draft, ends_early ? INT_MAX : 1);
-    if (!ends_early && tally.missed > 1 && candidate.draft.turns > 0) {
+    const bool may_grow = !ends_early && candidate.draft.turns > 0;
+    DraftTally tally = measure(draft, ends_early ? INT_MAX : may_grow ? 0 : 1);
+    if (may_grow && tally.missed > 0) {
       draft.turns = std::min(4 * draft.turns, most);
       if (DraftTally more = measure(draft); more.rate.failed >= tally.rate.failed)
         tally = std::move(more);
