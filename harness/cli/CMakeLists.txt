@@ -49,6 +49,7 @@ faultline_library(faultline_cli COLD SOURCES
   commands/check_command.cpp
   commands/completion_command.cpp
   commands/convert_command.cpp
+  commands/debug_command.cpp
   commands/diagram_command.cpp
   commands/doctor_command.cpp
   commands/explain_command.cpp
@@ -88,7 +89,7 @@ faultline_library(faultline_cli COLD SOURCES
   shrink/shrink_job.cpp
   shrink/shrink_output.cpp
   ${job_texts}
-  LINK faultline_first faultline_doctor faultline_explain faultline_serve)
+  LINK faultline_first faultline_debug faultline_doctor faultline_explain faultline_serve)
 target_link_libraries(faultline_cli PRIVATE faultline_libarchive)
 set_source_files_properties(${job_texts} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 # `explain` is both a function of the checkers and a namespace of the search. No unit can have both.

@@ -15,6 +15,7 @@ void add_analyze_command(Command& program);
 void add_replay_command(Command& program);
 void add_explain_command(Command& program);
 void add_shrink_command(Command& program);
+void add_debug_command(Command& program);
 void add_diagram_command(Command& program);
 void add_messages_command(Command& program);
 void add_report_command(Command& program);

@@ -9,6 +9,7 @@
 #include "harness/core/errors.hpp"
 #include "harness/core/node.hpp"
 #include "harness/core/tools/utf8.hpp"
+#include "harness/plan/flag_values.hpp"
 #include "harness/report/content/report_json.hpp"
 
 namespace faultline::cli {
@@ -40,6 +41,16 @@ void print_untimed_logs(const RunDirectory& run) {
 }
 
 }  // namespace
+
+// Times are printed in microseconds, and a time that was printed must find its line again.
+EventWindow window_of(const std::optional<std::string>& from,
+                      const std::optional<std::string>& to) {
+  EventWindow window;
+  if (from) window.from = parse_moment("--from", *from) - kMicrosecond / 2;
+  if (to) window.to = parse_moment("--to", *to) + kMicrosecond / 2;
+  if (window.from >= window.to) refuse("--to", to.value_or(""), "a time after --from");
+  return window;
+}
 
 void print_event(const RunEvent& event, const EventFormat& format) {
   if (format.json) {

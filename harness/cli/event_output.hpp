@@ -1,5 +1,5 @@
-// Prints the events of a stored run on standard output, for `messages` and for the --log options of
-// `maelstrom test`.
+// Prints the events of a stored run on standard output, for `messages`, `debug --print`, and the
+// --log options of `maelstrom test`.
 #pragma once
 
 #include "harness/report/content/event_log.hpp"
@@ -12,6 +12,9 @@ struct EventFormat {
   bool json = false;
 };
 
+// Reads the values of --from and --to. Throws UsageError if they are no times, or in the wrong
+// order.
+EventWindow window_of(const std::optional<std::string>& from, const std::optional<std::string>& to);
 void print_event(const RunEvent& event, const EventFormat& format);
 
 struct MessageLogOptions {

@@ -16,7 +16,6 @@
 #include "harness/report/content/facts/run_facts.hpp"
 #include "harness/report/content/report_json.hpp"
 #include "harness/report/failure_story.hpp"
-#include "harness/verdict/kinds.hpp"
 #include "harness/verdict/protocol.hpp"
 
 namespace faultline::cli {
@@ -61,19 +60,12 @@ void print_known_bugs(const Judgement& judgement, const TestPlan& plan) {
 }
 
 // A run that repeats exactly can be looked into, and tried in other ways.
-void print_next_steps(const Report& report, const TestPlan& plan, const RunDirectory& run) {
+void print_next_steps(const TestPlan& plan, const RunDirectory& run) {
   if (!plan.is_in_virtual_time()) return;
   const std::string place = shell_word(run.path().string());
   if (plan.failed_with.empty()) fmt::print("  shrink   {}\n", own_command("shrink " + place));
-  // A node that does not come back is found long after the crash that a debugger should see.
-  const auto crash = std::ranges::find(report.findings, run_kind::kNodeCrashed, &Finding::kind);
-  const auto shown = crash != report.findings.end() ? crash : report.findings.begin();
-  const Time at = report.findings.empty() ? 0 : shown->time.value_or(0);
-  if (at > 0 && traits_of(plan.environment).emulates_kernel) {
-    const double seconds = to_seconds(at - at % kMicrosecond);
-    fmt::print("  debug    {}\n",
-               own_command(fmt::format("replay {} --stop-at {:.6f}", place, seconds)));
-  }
+  if (traits_of(plan.environment).emulates_kernel)
+    fmt::print("  debug    {}\n", own_command("debug " + place));
   fmt::print("  explain  {}\n", own_command("explain " + place));
 }
 
@@ -128,7 +120,7 @@ void print_judgement(const Judgement& judgement, const TestPlan& plan, const Run
   fmt::print("  repeat   {}\n", repeat_command(plan, run));
   if (judgement.proved)
     fmt::print("  verify   {}\n", own_command("verify " + shell_word(run.path().string())));
-  if (report.verdict == Verdict::invalid) print_next_steps(report, plan, run);
+  if (report.verdict == Verdict::invalid) print_next_steps(plan, run);
 }
 
 void print_story(const Judgement& judgement, const TestPlan& plan, const RunDirectory& run) {

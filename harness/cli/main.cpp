@@ -16,6 +16,7 @@ void add_commands(Command& program) {
   add_replay_command(program);
   add_shrink_command(program);
   add_explain_command(program);
+  add_debug_command(program);
   add_diagram_command(program);
   add_messages_command(program);
   add_report_command(program);

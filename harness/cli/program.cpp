@@ -66,7 +66,7 @@ void group_commands(Command& program) {
       {"Test a system", {"test", "run", "campaign", "sweep", "maelstrom", "new-target", "doctor"}},
       {"Judge histories recorded by other tools", {"check", "convert"}},
       {"Look into stored runs",
-       {"serve", "report", "explain", "shrink", "replay", "diagram", "messages", "analyze",
+       {"serve", "report", "explain", "shrink", "replay", "debug", "diagram", "messages", "analyze",
         "verify", "export"}},
       {"Reference", {"list", "manual", "completion"}}};
   for (const auto& [title, names] : groups) {

@@ -187,6 +187,9 @@ faultline_library(faultline_virtual SOURCES
   virtual/holds/switch_search.cpp
   virtual/holds/switches.cpp
   virtual/host_program.cpp
+  virtual/inspection/inspector.cpp
+  virtual/inspection/program_view.cpp
+  virtual/inspection/tripwires.cpp
   virtual/loading/answer_code.cpp
   virtual/loading/call_sites.cpp
   virtual/loading/caller.cpp

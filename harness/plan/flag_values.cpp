@@ -63,6 +63,11 @@ Duration parse_seconds(std::string_view flag, std::string_view text, Duration le
                      seconds_text(kLongest)));
 }
 
+Time parse_moment(std::string_view flag, std::string_view text) {
+  const bool is_zero = text.starts_with('0') && text.find_first_not_of("0.") == std::string::npos;
+  return is_zero ? 0 : parse_seconds(flag, text);
+}
+
 std::vector<std::string> parse_names(std::string_view flag, std::string_view text) {
   std::vector<std::string> names;
   for (std::size_t begin = 0; begin <= text.size();) {

@@ -20,6 +20,8 @@ std::uint64_t parse_whole(std::string_view flag, std::string_view text, std::uin
 // "1.5" -> 1,500,000,000 ns; "90s", "10m" and "1h" have a unit. Without a `least` anything above 0
 // will do.
 Duration parse_seconds(std::string_view flag, std::string_view text, Duration least = 0);
+// Reads a time of a run, which may also be 0.
+Time parse_moment(std::string_view flag, std::string_view text);
 
 // "kill,pause": none empty, none twice.
 std::vector<std::string> parse_names(std::string_view flag, std::string_view text);

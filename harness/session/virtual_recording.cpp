@@ -190,7 +190,8 @@ Result<void> record_virtually(const TestPlan& plan, const std::string& directory
       .has_idle_controller = plan.target == kCommandTarget,
       .messages = messages_of(plan),
       .probes = coverage::SharedProbes::current(),
-      .covered_paths = covered_paths_of(plan)};
+      .covered_paths = covered_paths_of(plan),
+      .debugger = virtual_debugger()};
   const Duration counted = cpu_time_of_children();
   const auto ended = run_in_virtual_time(run, [&] {
     look();
@@ -230,7 +231,7 @@ Result<void> record_with_trial_saves(const TestPlan& plan, const std::string& di
 Result<void> record_with_twin(const TestPlan& plan, const std::string& directory,
                               const std::function<void()>& look) {
   Result<void> done = record_with_trial_saves(plan, directory, look);
-  if (!done || virtual_stop() != kNever) return done;
+  if (!done || virtual_stop() != kNever || virtual_debugger() >= 0) return done;
   consult_twin(plan, directory, [&look](const TestPlan& its, const std::string& folder) {
     return record_virtually(its, folder, look);
   });

@@ -16,6 +16,7 @@ namespace faultline {
 namespace {
 
 Time moment_to_stop = kNever;
+int socket_of_debugger = -1;
 
 void wait_for_enter() {
   constexpr int kInterval = 100;  // ms
@@ -35,6 +36,14 @@ void stop_virtual_runs_at(Time moment) {
 
 Time virtual_stop() {
   return moment_to_stop;
+}
+
+void debug_virtual_runs(int socket) {
+  socket_of_debugger = socket;
+}
+
+int virtual_debugger() {
+  return socket_of_debugger;
 }
 
 void show_standstill(const std::string& directory, pid_t guardian) {

@@ -38,5 +38,5 @@ fi
 # The server names its header from the project's root, but this folder may have been copied.
 mkdir -p "$cache$root" "$cache/targets/craft"
 cp http.hpp "$cache/targets/craft"
-g++ -std=c++20 -O1 -g1 -I"$cache" -o "$server" server.cpp "$@" -luv
+g++ -std=c++20 -O1 -g -I"$cache" -o "$server" server.cpp "$@" -luv
 echo "$stamp" >"$server.stamp"

@@ -38,19 +38,6 @@ struct MessagesOptions {
   std::string results = kResultsRoot;
 };
 
-EventWindow window_of(const MessagesOptions& options) {
-  const auto moment = [](std::string_view flag, const std::string& text) {
-    const bool is_zero = text.starts_with('0') && text.find_first_not_of("0.") == std::string::npos;
-    return is_zero ? 0 : parse_seconds(flag, text);
-  };
-  EventWindow window;
-  // Times are printed in microseconds, and a time that was printed must find its line again.
-  if (options.from) window.from = moment("--from", *options.from) - kMicrosecond / 2;
-  if (options.to) window.to = moment("--to", *options.to) + kMicrosecond / 2;
-  if (window.from >= window.to) refuse("--to", options.to.value_or(""), "a time after --from");
-  return window;
-}
-
 std::set<RunEvent::Kind> kinds_of(const MessagesOptions& options) {
   std::set<RunEvent::Kind> kinds;
   for (const std::string& name : parse_names("--only", options.only)) {
@@ -153,7 +140,7 @@ void get_trace(const RecordedRun& recorded, const History& history) {
 }
 
 void print_events_of_run(const MessagesOptions& options) {
-  const EventWindow window = window_of(options);
+  const EventWindow window = window_of(options.from, options.to);
   const RecordedRun recorded = open_recorded("messages", options.results, options.run);
   const History history = history_of(recorded).ops;
   const EventFilter filter(options, history, nodes_with_clients(recorded.plan, recorded.run));

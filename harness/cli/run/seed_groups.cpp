@@ -47,7 +47,8 @@ std::string next_steps_of(const FinishedTrial& run) {
       own_command("replay " + place));
   if (run.outcome.verdict() != Verdict::invalid) return text;
   return note_on_refusals(run) + text +
-         fmt::format("  shrink   {}\n  explain  {}\n", own_command("shrink " + place),
+         fmt::format("  shrink   {}\n  debug    {}\n  explain  {}\n",
+                     own_command("shrink " + place), own_command("debug " + place),
                      own_command("explain " + place));
 }
 

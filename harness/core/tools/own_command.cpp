@@ -16,19 +16,19 @@ std::string shell_word(const std::string& text) {
 
 std::vector<std::string> shell_words(std::string_view line) {
   std::vector<std::string> words;
-  bool quoted = false;
+  char quote = 0;       // that is open
   bool between = true;  // words
   for (std::size_t i = 0; i < line.size(); ++i) {
     const char c = line[i];
-    if (c == ' ' && !quoted) {
+    if (c == ' ' && quote == 0) {
       between = true;
       continue;
     }
     if (between) words.emplace_back();
     between = false;
-    if (c == '\'') {
-      quoted = !quoted;
-    } else if (c == '\\' && !quoted && i + 1 < line.size()) {
+    if (quote == 0 ? c == '\'' || c == '"' : c == quote) {
+      quote = quote == 0 ? c : '\0';
+    } else if (c == '\\' && quote == 0 && i + 1 < line.size()) {
       words.back() += line[++i];
     } else {
       words.back() += c;

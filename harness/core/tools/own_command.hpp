@@ -11,7 +11,7 @@ namespace faultline {
 // `text` as one word of a command line, quoted if need be.
 std::string shell_word(const std::string& text);
 
-// The words of a command line that was made of such.
+// Splits a command line into words. Single and double quotes group, and nothing is expanded.
 std::vector<std::string> shell_words(std::string_view line);
 
 // "test --seed 1" -> "./faultline test --seed 1": begins with the name by which the program was

@@ -150,6 +150,7 @@ void Supervisor::halt(Process& controller) {
 
 // Who is timeless sees each thing at its own time, however long another's call took.
 void Supervisor::run_due() {
+  if (onlooker != nullptr) onlooker->end_stretch();
   for (const auto& weak : files.watchers) {
     if (const auto file = weak.lock()) file->look();
   }
@@ -177,6 +178,7 @@ bool Supervisor::prepare(Thread& thread, std::int64_t calls_left) {
   answers.timer = thread.process->own_timer;
   answers.calls_left = calls_left;
   answers.cost = is_timeless ? 0 : kStop;
+  if (onlooker != nullptr && !thread.is_held) onlooker->begin_stretch(thread);
   allow_shortcuts(thread);
   return !thread.is_held;
 }
@@ -191,7 +193,8 @@ void Supervisor::run(Thread& thread) {
   if (thread.polling.rests) calls_left = 1;
   std::uint64_t steps_left = draw_steps(thread);
   for (;;) {
-    answers.begin(thread.process->index, thread.process->memory);
+    answers.begin(thread.process->index, thread.process->memory,
+                  is_timeless || thread.process == processes.all.front().get());
     if (points) points->note_running(*thread.process);
     if (thread.in_call && !finish_call(thread)) return;
     if (std::exchange(thread.yields, false)) return spinning.give_way(thread);

@@ -18,6 +18,7 @@
 #include "harness/environments/virtual/coverage/probes.hpp"
 #include "harness/environments/virtual/holds/holds.hpp"
 #include "harness/environments/virtual/points/points.hpp"
+#include "harness/environments/virtual/processes/onlooker.hpp"
 #include "harness/environments/virtual/processes/shared_processor.hpp"
 #include "harness/environments/virtual/processes/spinning.hpp"
 #include "harness/environments/virtual/rooms.hpp"
@@ -114,6 +115,7 @@ class Supervisor {
   std::optional<Probes> probes;           // Only a run with --coverage has them.
   std::optional<RunningCommand> command;  // of `faultline run`
   std::optional<WorkMeter> work;          // Only such a command has one.
+  Onlooker* onlooker = nullptr;           // Only a run of `faultline debug` has one.
   Spinning spinning{*this};
   Watchdog watchdog;
   // Gives the user a note at once.
@@ -129,14 +131,14 @@ class Supervisor {
   void run(Thread& thread);
   // Prepares a thread that may make so many calls. Returns false if it is held instead.
   bool prepare(Thread& thread, std::int64_t calls_left);
-  void run_due();                    // what is to happen by now, and who is timeless
-  void stop_if_due(Time now);        // for `replay --stop-at`
+  void run_due();              // what is to happen by now, and who is timeless
+  void stop_if_due(Time now);  // for `replay --stop-at`
   void note_running(Process& process, Duration ahead);
   bool finish_call(Thread& thread);  // false: it waits
   // transfers.cpp
   void carry_out_requests(Thread& thread);
   void note_transfer(const Thread& thread, const Reply& reply);
-  static void note_transfer(Process& process, const File& file, bool is_write, long bytes);
+  void note_transfer(Process& process, const File& file, bool is_write, long bytes) const;
   // skipped_stops.cpp
   bool needs_next_stop(const Thread& thread) const;
   void allow_shortcuts(const Thread& thread);
@@ -185,7 +187,7 @@ class Supervisor {
   Rng chance_;
   SharedProcessor processor_;
   RunClock run_clock_{world};
-  std::vector<Host> hosts_;  // the clients' first
+  std::vector<Host> hosts_;                // the clients' first
   std::unique_ptr<Points> former_points_;  // A call of theirs may still be under way.
   std::function<Wish()> ask_;
   Wish wish_ = Wish::go_on;

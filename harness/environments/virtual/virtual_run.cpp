@@ -155,6 +155,8 @@ class Attempt {
     if (is == "still") {
       run_.stopped(world_.guardian);
       (void)channel.send({{"is", "go on"}});
+    } else if (is == "inspected") {
+      (void)channel.send({{"is", "debugger"}}, {run_.debugger});
     } else if (is == "note") {
       if (run_.note) run_.note(body.at("text"));
     } else if (is == "decode") {

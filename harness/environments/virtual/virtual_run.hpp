@@ -55,16 +55,16 @@ struct VirtualRun {
   std::uint64_t seed = 1;
   Duration latency = 0;  // of a message between hosts, on average
   PowerFailure power_failure = PowerFailure::any;
-  bool disks_fail = false;             // they may be told to
-  bool wipes_disks = false;            // The installed files are copied for that.
-  bool has_points = false;             // Faults can strike at points.
-  bool installed = false;              // LaunchingPower::is_installed()
-  bool trace = false;                  // of the messages between hosts, in the run's directory
-  bool calls = false;                  // of what stopped programs, there, too: calls.txt
-  bool answers_inside = true;          // Programs answer some of their calls without a stop.
-  bool has_shortcuts = false;          // Programs can skip stops; see loading/shortcuts.hpp.
-  bool takes_shortcuts = true;         // Turning this off costs time, and must change nothing.
-  Time stop_at = kNever;               // then all stands still, until `stopped` returns
+  bool disks_fail = false;      // they may be told to
+  bool wipes_disks = false;     // The installed files are copied for that.
+  bool has_points = false;      // Faults can strike at points.
+  bool installed = false;       // LaunchingPower::is_installed()
+  bool trace = false;           // of the messages between hosts, in the run's directory
+  bool calls = false;           // of what stopped programs, there, too: calls.txt
+  bool answers_inside = true;   // Programs answer some of their calls without a stop.
+  bool has_shortcuts = false;   // Programs can skip stops; see loading/shortcuts.hpp.
+  bool takes_shortcuts = true;  // Turning this off costs time, and must change nothing.
+  Time stop_at = kNever;        // then all stands still, until `stopped` returns
   // Called outside of the world, with the number of a process that sees its files. What is in it is
   // told by the files in `stopped`, in the run's directory (standstill_files.hpp).
   std::function<void(pid_t guardian)> stopped;
@@ -88,6 +88,7 @@ struct VirtualRun {
   Messages messages = {};
   coverage::SharedProbes* probes = nullptr;  // If there are any, they measure these source files.
   coverage::PathFilter covered_paths = {};
+  int debugger = -1;  // With this socket the run does what a debugger says; see inspection/.
 };
 
 // How it went.

@@ -22,6 +22,7 @@
 #include "harness/environments/virtual/debugging/standstill_files.hpp"
 #include "harness/environments/virtual/disk/inodes.hpp"
 #include "harness/environments/virtual/files/python_caches.hpp"
+#include "harness/environments/virtual/inspection/inspector.hpp"
 #include "harness/environments/virtual/network/printed_messages.hpp"
 #include "harness/environments/virtual/requests.hpp"
 #include "harness/environments/virtual/service.hpp"
@@ -126,6 +127,36 @@ void stand_still(const Supervisor& supervisor, OrderedRun& ordered) {
   while (take_message(ordered)["is"] == "stop") continue;
 }
 
+local::Channel channel_to_debugger(OrderedRun& ordered) {
+  require(ordered.channel.send({{"is", "inspected"}}));
+  local::Message answer = require(ordered.channel.receive());
+  if (answer.files.empty()) throw Inspector::Left();
+  return local::Channel(std::move(answer.files.front()));
+}
+
+// Runs the world until its controller has ended, or until a debugger has seen enough.
+Result<void> run_world(const VirtualRun& run, Supervisor& supervisor, Process& controller,
+                       OrderedRun& ordered) {
+  const auto ask = [&] {
+    pollfd asked{ordered.channel.fd(), POLLIN, 0};
+    if (::poll(&asked, 1, 0) == 1) take_message(ordered);
+    return ordered.wish;
+  };
+  if (run.debugger < 0) return supervisor.run(controller, ask);
+  Inspector inspector(supervisor, [&] { return channel_to_debugger(ordered); });
+  supervisor.onlooker = &inspector;
+  Result<void> ended;
+  try {
+    ended = supervisor.run(controller, ask);
+    inspector.finish();
+  } catch (const Inspector::Left&) {
+    ended = {};
+  }
+  inspector.end_stretch();
+  supervisor.onlooker = nullptr;
+  return ended;
+}
+
 json result_of(const Supervisor& supervisor, const Process& controller) {
   const Tally& tally = supervisor.tally;
   json refusals = json::array();
@@ -211,11 +242,7 @@ json supervise(const VirtualRun& run, OrderedRun& ordered, const FileDescriptor&
   if (!started) return {{"error", started.error().message}};
   Process& process = **started;
   service.serve(process);
-  const auto ended = supervisor.run(process, [&] {
-    pollfd asked{ordered.channel.fd(), POLLIN, 0};
-    if (::poll(&asked, 1, 0) == 1) take_message(ordered);
-    return ordered.wish;
-  });
+  const auto ended = run_world(run, supervisor, process, ordered);
   json result = result_of(supervisor, process);
   if (!ended) result["error"] = ended.error().message;
   used = FileDescriptor(::memfd_create("used", MFD_CLOEXEC));

@@ -66,6 +66,7 @@ CheckpointPower::Crossing Keeper::offer() {
   const bool is_wanted =
       run_.wish == Supervisor::Wish::go_on && std::ranges::count(run_.order.saves, moment_) > 0;
   const bool is_other_run = is_wanted && save();
+  if (is_other_run && supervisor_.onlooker != nullptr) supervisor_.onlooker->begin_other_run();
   // A start that runs share counts its points, since any of them may need those.
   if (!run_.order.has_points) supervisor_.stop_counting_points();
   const std::vector<Time>& saves = run_.order.saves;

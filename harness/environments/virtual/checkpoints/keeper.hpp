@@ -32,6 +32,7 @@ void to_json(nlohmann::json& json, const Order& order);
 //   refused    why none was made; the run goes on
 //   lost       why the run cannot go on as it would without checkpoints
 //   still      all stands still, until the answer "go on"
+//   inspected  it wants the socket of the debugger, which comes with the answer "debugger"
 //   note       a sentence for the user
 //   loop       the run has to begin again, with a breakpoint in this CountingLoop
 //   ended      the result, with a file of what the controller said

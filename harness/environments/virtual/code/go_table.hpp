@@ -43,7 +43,7 @@ class GoTable {
 
   struct Declaration {
     std::string_view name;
-    std::int64_t line = 0;  // Go 1.18 and 1.19 do not say this.
+    std::int64_t line = 0;        // Go 1.18 and 1.19 do not say this.
     std::uint64_t called_at = 0;  // If it is inlined, the row at this offset has the call's line.
   };
   Declaration declaration(std::uint64_t function) const;

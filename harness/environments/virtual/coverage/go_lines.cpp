@@ -188,7 +188,7 @@ class GoLines {
       known_;                        // by file and number
   std::set<std::uint32_t> inlined_;  // These functions are inlined somewhere.
   std::set<std::uint32_t> working_;  // These have an instruction that does work.
-  std::string_view library_;  // This is the folder of the standard library.
+  std::string_view library_;         // This is the folder of the standard library.
   // The table has each text once, so its address stands for it.
   std::map<const char*, std::optional<std::uint32_t>> files_;
   std::map<std::pair<std::uint32_t, const char*>, std::uint32_t> by_symbol_;

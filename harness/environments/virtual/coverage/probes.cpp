@@ -73,9 +73,11 @@ void restore_action(const Thread& thread) {
   tracee.put(place, before);
 }
 
+}  // namespace
+
 // If SIGILL is blocked or ignored when it is raised, the kernel unblocks it and resets its handler.
 // Without a handler nothing shows that it was blocked, but programs block it along with the others.
-void undo_signal(const Thread& thread) {
+void undo_illegal_signal(const Thread& thread) {
   const auto bit = [](int signal) { return std::uint64_t{1} << (signal - 1); };
   const pid_t tid = thread.tracee.tid();
   const std::uint64_t handler = thread.process->illegal_action[0];
@@ -89,8 +91,6 @@ void undo_signal(const Thread& thread) {
   blocked |= bit(SIGILL);
   ::ptrace(PTRACE_SETSIGMASK, tid, sizeof blocked, &blocked);
 }
-
-}  // namespace
 
 std::optional<ProgramProbes>& Probes::probes_of(const Process& process, const Mapping& mapping) {
   return files_[process.root ? process.root->code : ""][mapping.version];
@@ -162,7 +162,7 @@ bool Probes::take_breakpoint(const Thread& thread) {
   ::ptrace(PTRACE_GETSIGINFO, thread.tracee.tid(), 0, &signal);
   const bool was_sent = signal.si_code <= 0;
   if (was_sent || !reach_instruction(thread)) return false;
-  undo_signal(thread);
+  undo_illegal_signal(thread);
   ::ptrace(PTRACE_CONT, thread.tracee.tid(), 0, 0);
   return true;
 }

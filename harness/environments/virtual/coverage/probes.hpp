@@ -22,6 +22,9 @@ namespace faultline::virtual_time {
 // take the place of a probe and neither removes the other.
 inline constexpr std::uint8_t kProbeByte = 0x07;
 
+// Undoes what the SIGILL of a breakpoint has done to the signals of the thread that has hit it.
+void undo_illegal_signal(const Thread& thread);
+
 class Probes {
  public:
   // `trial` is the id of the run under way, which changes at a checkpoint. It must outlive this.

@@ -97,7 +97,7 @@ struct Transmission {
 struct Fate {
   enum class Kind : std::uint8_t { usual, passes_cuts, dropped, reset };
   Kind kind = Kind::usual;
-  Duration delay = 0;  // It arrives so much later.
+  Duration delay = 0;         // It arrives so much later.
   bool has_returned = false;  // The call was answered inside the program, and can no longer fail.
 };
 
@@ -181,7 +181,7 @@ class Exchange {
   int prefix = 24;       // the length of the subnet's
   sim::Trace* trace = nullptr;
   std::function<Fate(const Transmission&)> inject;  // It may be null.
-  std::set<NodeId> offline;  // A host is taken out when it talks to another one.
+  std::set<NodeId> offline;      // A host is taken out when it talks to another one.
   Duration resend_interval = 0;  // Unless it is 0, TCP does not back off beyond this.
 
  private:

@@ -13,10 +13,6 @@
 namespace faultline::virtual_time {
 namespace {
 
-std::size_t slot_of_descriptor(const KnownAnswers& answers, std::uint64_t descriptor) {
-  return (answers.first_slot + descriptor) % KnownAnswers::kSlots;
-}
-
 // Returns null unless the descriptor is a connection to another host.
 const Stream* remote_stream(const Process& process, std::uint64_t descriptor) {
   const auto* stream = dynamic_cast<Stream*>(process.file(static_cast<int>(descriptor)).get());
@@ -70,7 +66,7 @@ void restart_answering_code(Tracee& tracee, KnownAnswers& answers) {
 void SendPreview::begin(const Process& process, KnownAnswers& answers) {
   for (const auto& [number, file] : process.files) {
     const auto descriptor = static_cast<std::uint64_t>(number);
-    const std::size_t slot = slot_of_descriptor(answers, descriptor);
+    const std::size_t slot = answers.slot_of(descriptor);
     if (answers.writable.at(slot) == (answers.process | descriptor) &&
         remote_stream(process, descriptor) != nullptr) {
       hidden_room_[slot] = std::exchange(answers.room.at(slot), 0);
@@ -79,7 +75,7 @@ void SendPreview::begin(const Process& process, KnownAnswers& answers) {
 }
 
 bool SendPreview::lets_pass(Thread& thread, KnownAnswers& answers, const WillFail& will_fail) {
-  const std::size_t slot = slot_of_descriptor(answers, answers.registers.rdi);
+  const std::size_t slot = answers.slot_of(answers.registers.rdi);
   // A thread that asks although it was given room has another reason, such as the end of its turn.
   if (answers.is_asked == 0 || !hidden_room_.contains(slot) || answers.room.at(slot) > 0)
     return false;

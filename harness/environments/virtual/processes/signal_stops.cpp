@@ -62,6 +62,7 @@ bool Supervisor::handle_signal(Thread& thread, int signal) {
       (signals_of(thread, "SigCgt:") >> (signal - 1) & 1) == 0) {
     thread.tracee.load();
     thread.process->crash_stack = code.crash_stack(thread);
+    if (onlooker != nullptr) onlooker->note_crash(signal);
   }
   thread.tracee.resume(signal == SIGSYS && refuse_foreign_call(*this, thread) ? 0 : signal);
   return false;

@@ -47,6 +47,8 @@ void Supervisor::allow_shortcuts(const Thread& thread) {
   Shortcuts& shortcuts = loading.pages.answers().shortcuts;
   const bool is_allowed = loading.takes_shortcuts && !needs_next_stop(thread);
   shortcuts.until = is_allowed ? world.next_event_of_any_kind() : 0;
+  if (onlooker != nullptr)
+    shortcuts.until = std::min(shortcuts.until, onlooker->end_of_shortcuts(process));
   shortcuts.plain_descriptors = process.unreported_errors.empty() ? ~process.low_files : 0;
   shortcuts.knows_files = process.is_told_usual_files();
   shortcuts.restarting = process.restarting;

@@ -29,8 +29,8 @@ namespace {
 constexpr Duration kProcessorTick = 10 * kMillisecond;
 
 struct Standing {
-  char state = ' ';        // Z: it has ended
-  std::int64_t ticks = 0;  // hundredths of a second on a processor,
+  char state = ' ';            // Z: it has ended
+  std::int64_t ticks = 0;      // hundredths of a second on a processor,
   std::int64_t own_ticks = 0;  // and of these outside of the kernel
 };
 Standing look_at(pid_t tid) {
@@ -59,11 +59,11 @@ bool has_stopped(pid_t tid) {
 }  // namespace
 
 struct Supervisor::LongRun {
-  std::optional<Standing> first;  // at the first ring of the alarm
-  std::int64_t ticks = -1;        // at the last one
-  int idle_rings = 0;             // in a row, at which it had not run
+  std::optional<Standing> first = {};  // at the first ring of the alarm
+  std::int64_t ticks = -1;             // at the last one
+  int idle_rings = 0;                  // in a row, at which it had not run
   int silent_calls = 0;
-  Spinning::Stretch stretch;
+  Spinning::Stretch stretch = {};
 };
 
 Process& Supervisor::add_process(Host& host, Process* parent, pid_t number) {
@@ -93,8 +93,10 @@ Thread& Supervisor::add_thread(Process& process, pid_t tid) {
 void Supervisor::take_ring(const Thread& thread) {
   if (!Watchdog::take_ring()) return;
   watchdog.sample(*thread.process);
-  spinning.sample(*thread.process,
-                  [&] { return look_at(thread.tracee.tid()).ticks * kProcessorTick; });
+  if (thread.tracee.follower == nullptr) {  // The traps of a debugger take processor time, too.
+    spinning.sample(*thread.process,
+                    [&] { return look_at(thread.tracee.tid()).ticks * kProcessorTick; });
+  }
   if (work && !thread.process->is_timeless) {
     work->sample(*thread.process, look_at(thread.tracee.tid()).own_ticks * kProcessorTick,
                  world.next_event() - world.now());
@@ -170,6 +172,10 @@ bool Supervisor::run_to_stop(Thread& thread) {
     if (has_rung || WIFSTOPPED(status)) take_ring(thread);
     if (has_rung) {
       if (!watch_long_run(thread, run)) return false;
+      continue;
+    }
+    if (onlooker != nullptr && onlooker->take_stop(status)) {
+      run = {.silent_calls = run.silent_calls};  // The thread has not been running all that time.
       continue;
     }
     const bool is_illegal = WIFSTOPPED(status) && status >> 8 == SIGILL;
@@ -324,7 +330,7 @@ void Supervisor::after_exec(Thread& thread) {
       const std::uint64_t path = auxiliary_values(thread.tracee)[AT_EXECFN];
       files.used.note_program(process.number, thread.tracee.text(path));
     }
-  } catch (const std::runtime_error& e) {  // it must not go on as it is
+  } catch (const std::runtime_error& e) {                // it must not go on as it is
     if (&process == processes.all.front().get()) throw;  // No other one would fare better.
     refuse(thread, e.what());
     if (process.program == &process)  // A parent such as `ldd` can do without this child.

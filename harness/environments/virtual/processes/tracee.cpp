@@ -57,11 +57,13 @@ void Tracee::leave_result() {
 
 void Tracee::resume(int signal) {
   leave_result();
+  if (follower != nullptr) return follower->resume(signal);
   ::ptrace(PTRACE_CONT, tid_, 0, signal);
 }
 
 bool Tracee::take_step() {
   leave_result();
+  if (follower != nullptr) follower->before_step();
   ::ptrace(PTRACE_SINGLESTEP, tid_, 0, 0);
   siginfo_t seen{};
   while (::waitid(P_PID, static_cast<id_t>(tid_), &seen, WEXITED | WSTOPPED | WNOWAIT | __WALL) !=
@@ -70,6 +72,7 @@ bool Tracee::take_step() {
   }
   if (seen.si_code != CLD_TRAPPED || seen.si_status != SIGTRAP) return false;
   (void)wait();
+  if (follower != nullptr) follower->after_step();
   return true;
 }
 

@@ -25,6 +25,15 @@ class Tracee {
                                    PTRACE_O_TRACESECCOMP | PTRACE_O_TRACECLONE |
                                    PTRACE_O_TRACEFORK | PTRACE_O_TRACEVFORK | PTRACE_O_TRACEEXEC;
 
+  // It resumes the thread in our place, and sees each single step.
+  class Follower {
+   public:
+    virtual ~Follower() = default;
+    virtual void resume(int signal) = 0;
+    virtual void before_step() = 0;
+    virtual void after_step() = 0;
+  };
+
   explicit Tracee(pid_t tid) : tid_(tid) {}
   // For a thread that has stopped for a signal. It has its registers, and can carry out calls.
   static Tracee between_calls(pid_t tid);
@@ -41,7 +50,7 @@ class Tracee {
   std::uint64_t instruction();  // Loads the registers, and returns the address of the next one.
 
   // Of the system call at whose entry it is.
-  void enter_call(KnownAnswers& answers);  // it has stopped there, or asked for an answer
+  void enter_call(KnownAnswers& answers);         // it has stopped there, or asked for an answer
   void note_skipped(long call) { call_ = call; }  // It has made that call without a stop.
   long call() const { return call_; }
   std::uint64_t argument(int index) const;
@@ -77,6 +86,7 @@ class Tracee {
   }
 
   user_regs_struct regs{};
+  Follower* follower = nullptr;
 
  private:
   // What the thread showed when it asked, as in KnownAnswers.

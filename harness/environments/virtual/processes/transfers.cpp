@@ -69,8 +69,10 @@ void Supervisor::carry_out_requests(Thread& thread) {
   }
 }
 
-void Supervisor::note_transfer(Process& process, const File& file, bool is_write, long bytes) {
+void Supervisor::note_transfer(Process& process, const File& file, bool is_write,
+                               long bytes) const {
   constexpr long kWakeUp = 8;  // So few bytes only wake a thread, as in Erlang.
+  if (onlooker != nullptr && !is_write && bytes > 0) onlooker->note_read(process, file);
   if (process.is_timeless || bytes <= 0) return;
   if (dynamic_cast<const Socket*>(&file) == nullptr &&
       dynamic_cast<const Pipe*>(&file) == nullptr) {
@@ -87,11 +89,12 @@ void Supervisor::note_transfer(const Thread& thread, const Reply& reply) {
   constexpr std::uint64_t kBlock = 512;
   const Tracee& tracee = thread.tracee;
   const std::optional<bool> is_write = direction_of(tracee.call());
-  if (!is_write || thread.process->is_timeless) return;
+  if (!is_write) return;
   const auto descriptor = static_cast<int>(tracee.argument(0));
   if (const auto file = thread.process->file(descriptor)) {
     note_transfer(*thread.process, *file, *is_write, reply.result());
-  } else if (!*is_write && (tracee.call() == SYS_readv || tracee.argument(2) >= kBlock)) {
+  } else if (!*is_write && !thread.process->is_timeless &&
+             (tracee.call() == SYS_readv || tracee.argument(2) >= kBlock)) {
     // The kernel's result is not known, so the size that the program asks for has to do.
     watchdog.note_file_read(thread, descriptor);
     if (work) work->note_file_read();

@@ -309,4 +309,14 @@ void write_report(const RecordedRun& recorded, const History& history) {
   write_report({recorded.plan, run, history, results, evidence ? &*evidence : nullptr});
 }
 
+std::optional<FailureStory> story_of(const RecordedRun& recorded, const History& history) {
+  const Json results = require<UsageError>(recorded.run.read_json(kResultsFile));
+  require_results(results, recorded.run.file(kResultsFile).string());
+  const JudgedRun judged{recorded.plan, recorded.run, history, results};
+  RunPage page = page_of(judged);
+  add_cause(judged, page);
+  add_story(judged, page);
+  return page.story;
+}
+
 }  // namespace faultline

@@ -13,6 +13,7 @@
 #include "harness/core/op.hpp"
 #include "harness/plan/plan.hpp"
 #include "harness/recordings/recorded_run.hpp"
+#include "harness/report/failure_story.hpp"
 #include "harness/store/recorded_history.hpp"
 #include "harness/store/run_directory.hpp"
 
@@ -33,6 +34,8 @@ void write_report(const JudgedRun& judged);
 // The same of a run that is stored. Throws UsageError if it was not judged, or if what is stored of
 // that cannot be read.
 void write_report(const RecordedRun& recorded, const History& history);
+// Returns the story of such a run, if it has failed. Transactions do not have their names in it.
+std::optional<FailureStory> story_of(const RecordedRun& recorded, const History& history);
 
 // Returns the evidence for the verdict on a part, or null if there is none.
 const Evidence* evidence_in(const Report& report);

@@ -156,6 +156,26 @@ Fate fate_of_write(const Op& write, std::size_t missing_read, const StorySources
   return is_missed_in_the_end && (misses > 1 || sources.nodes == 1) ? Fate::gone : Fate::unclear;
 }
 
+struct MissedWrite {
+  std::size_t write = 0;  // These are the positions of the invocations.
+  std::size_t read = 0;
+  Fate fate = Fate::unclear;
+};
+
+// Returns nullopt unless the finding is a stale read of a register.
+std::optional<MissedWrite> missed_write_of(const Finding& finding, const StorySources& sources) {
+  const History& history = sources.history;
+  const std::vector<std::size_t> all = witnesses_of(finding, sources);
+  if (finding.kind != kinds::kStaleRead || all.empty()) return std::nullopt;
+  const std::size_t read = wrong_among(all, sources);
+  const auto write = std::find_if(all.rbegin(), all.rend(), [&](std::size_t i) {
+    const bool is_cas = history[i].f == f::kCas && history[i].value.items().size() == 2;
+    return i < read && (history[i].f == f::kWrite || is_cas);
+  });
+  if (history[read].f != f::kRead || write == all.rend()) return std::nullopt;
+  return MissedWrite{*write, read, fate_of_write(history[*write], read, sources)};
+}
+
 }  // namespace
 
 FailureStory::Step operation_step(const StorySources& sources, const OpText& words,
@@ -201,19 +221,23 @@ std::string title_of(const Finding& finding) {
   return nodes.empty() ? title : title + " on " + nodes;
 }
 
-std::string title_of(const Finding& finding, const StorySources& sources) {
-  const History& history = sources.history;
+std::optional<FailureStory::Step> lost_write_of(const Finding& finding,
+                                                const StorySources& sources) {
+  const std::optional<MissedWrite> missed = missed_write_of(finding, sources);
   const std::vector<std::size_t> all = witnesses_of(finding, sources);
-  if (finding.kind != kinds::kStaleRead || all.empty()) return title_of(finding);
-  const std::size_t read = wrong_among(all, sources);
-  const auto write = std::find_if(all.rbegin(), all.rend(), [&](std::size_t i) {
-    const bool is_cas = history[i].f == f::kCas && history[i].value.items().size() == 2;
-    return i < read && (history[i].f == f::kWrite || is_cas);
-  });
-  if (history[read].f != f::kRead || write == all.rend()) return title_of(finding);
-  const Fate fate = fate_of_write(history[*write], read, sources);
+  const bool is_lost = missed ? missed->fate == Fate::gone : finding.kind == kinds::kLostWrite;
+  if (!is_lost || all.empty()) return std::nullopt;
+  return operation_step(sources, OpText(sources.history), missed ? missed->write : all.front(),
+                        false);
+}
+
+std::string title_of(const Finding& finding, const StorySources& sources) {
+  const std::optional<MissedWrite> missed = missed_write_of(finding, sources);
+  if (!missed) return title_of(finding);
+  const Fate fate = missed->fate;
   if (fate == Fate::gone) return "Lost write";
-  const auto between = std::span(history).subspan(*write, read - *write);
+  const auto between =
+      std::span(sources.history).subspan(missed->write, missed->read - missed->write);
   const bool has_restart = std::ranges::any_of(between, [](const Op& op) {
     const auto fault = op.is_nemesis() && is_fault_or_cure(op) ? FaultOp::of(op) : std::nullopt;
     return fault && fault->ends_programs();
