@@ -7,7 +7,7 @@ developer_packages="ccache git clang-format clang-tidy shellcheck flake8 mypy"
 # The core tests need none of these.
 test_packages="python3-jsonschema python3-yaml python3-selenium chromium chromium-driver \
 openssh-client nftables iptables iproute2 procps sudo musl-tools unzip libarchive-tools curl \
-python3-grpcio python3-pip python3-venv fish ksh tcsh zsh groff-base $developer_packages"
+python3-grpcio python3-pip python3-venv fish ksh tcsh zsh groff-base gdb $developer_packages"
 
 # Prints the packages of those programs that the machine may have from elsewhere, and has not.
 absent_tools() {
@@ -54,6 +54,13 @@ install_other_systems() {
   done
 }
 
+install_delve() {  # Debian's is older than the Go that most people have.
+  [ ! -x "$build/delve/bin/dlv" ] && find_conda || return 0
+  say 'installing Delve ...'
+  "$conda" create -y -p "$build/delve" --override-channels -c conda-forge delve >>"$log" 2>&1 ||
+    say "the test of Delve is skipped; see $log"
+}
+
 prepare_core_tests() {
   (build core_tests) || exit
   [ -n "$no_install" ] || install_etcd
@@ -62,7 +69,7 @@ prepare_core_tests() {
 prepare_all_tests() {  # TARGETS
   [ -n "$no_install" ] || install_test_packages
   (build "$1") || exit
-  [ -n "$no_install" ] || { install_etcd; install_other_systems; }
+  [ -n "$no_install" ] || { install_etcd; install_other_systems; install_delve; }
 }
 
 # `bench fidelity` runs the tests of Debian's Python, and those of Go.

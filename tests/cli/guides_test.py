@@ -28,15 +28,19 @@ RUN_ELSEWHERE = {
 # What a reader must add or fill in.
 COMPLETED = {
     "faultline check": "faultline check ops.jsonl",
+    "faultline debug": "faultline debug </dev/null",
+    "faultline debug --print FILE:LINE,EXPRESSION": "faultline debug --print accept4",
     "faultline doctor --target NAME": "faultline doctor --target mystore",
     "faultline help COMMAND": "faultline help test",
     "faultline maelstrom test":
         "faultline maelstrom test -w echo --bin ./echo.py --node-count 1 --time-limit 3",
 }
 # The run that a page assumes, if it does not show the command for it.
+QUIET_RUN = "faultline test --target mystore --env virtual --nemesis none --rate 2 --time-limit 7"
 PREPARED_BY = {
-    "faultline replay --stop-at 6.2": "faultline test --target mystore --env virtual "
-                                      "--nemesis none --rate 2 --time-limit 7",
+    "faultline debug": QUIET_RUN,
+    "faultline debug --print FILE:LINE,EXPRESSION": QUIET_RUN,
+    "faultline replay --stop-at 6.2": QUIET_RUN,
     "faultline replay": "faultline test isolated-leader --bug stale-read",
     "faultline explain": "faultline test isolated-leader --bug stale-read",
 }
@@ -109,6 +113,8 @@ class Guides(Manual):
     def run_command(self, command, lines):
         if command.startswith("go "):
             self.skip_without_go()
+        if command.startswith("faultline debug") and not shutil.which("gdb"):
+            self.skipTest("gdb is not installed")
         if "--target etcd" in command and not shutil.which("etcd"):
             self.skipTest("etcd is not installed")
         if "--install" in command and os.geteuid() != 0:

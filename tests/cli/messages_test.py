@@ -170,8 +170,7 @@ class Programs(WithEvents):
         self.write("schedule.jsonl", "".join(json.dumps(line) + "\n" for line in lines))
         output = self.run_program("test --schedule schedule.jsonl", 1).stdout
         self.assertIn("INVALID: n2 does not stay up", output)
-        first = re.findall(r"It first ended in this way at (1\.\d{6}) s", output)
-        self.assertIn(f"--stop-at {first[0]}\n", output)
+        self.assertRegex(output, r"It first ended in this way at 1\.\d{6} s")
         self.assertRegex(output, r"1.000 s  kill and restart n2.*\n.*n2 crashed.*\n"
                                  r"(.* logs: .*\n)*.* 9 more steps")
         self.assertIn("n2 is found dead: it was ended by signal 11",
@@ -208,7 +207,7 @@ class Programs(WithEvents):
     def test_a_node_still_lives_at_the_time_of_its_crash_and_not_after_it(self) -> None:
         output = self.run_nodes("crashes", code=1)
         at = re.findall(r"INVALID: n2 was ended by signal 11 \(SIGSEGV\) at (\d\.\d{6}) s", output)
-        self.assertRegex(output, f"--stop-at {at[0]}\n  explain  .* explain results/kv-[^\n]*\n$")
+        self.assertRegex(output, " debug results/.*\n  explain  .* explain results/kv-[^\n]*\n$")
         run = (self.here / "results/latest").resolve()
         for later, lives in ((0.0, True), (0.000002, False)):
             ended = subprocess.run(

@@ -1,6 +1,7 @@
 add_subdirectory(api)
 add_subdirectory(core)
 add_subdirectory(coverage)
+add_subdirectory(debug)
 add_subdirectory(json)
 add_subdirectory(store)
 add_subdirectory(import)

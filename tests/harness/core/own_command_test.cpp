@@ -49,6 +49,7 @@ TEST_F(OwnCommandTest, ACommandLineHasTheWordsItWasMadeOf) {
   for (const std::string& word : words) line += (line.empty() ? "" : " ") + shell_word(word);
   EXPECT_EQ(shell_words(line), words);
   EXPECT_EQ(shell_words("  a   b "), (std::vector<std::string>{"a", "b"}));
+  EXPECT_EQ(shell_words(R"(a "b 'c'" '"')"), (std::vector<std::string>{"a", "b 'c'", "\""}));
   EXPECT_TRUE(shell_words("").empty());
 }
 
