@@ -22,21 +22,29 @@ namespace {
 constexpr char kBeginOfVisit = '\036';
 constexpr char kEndOfPart = '\037';
 
-// gdb drops the commands of later breakpoints at the same address after a `continue`, so that has
-// breakpoints of its own. `frame apply -c` prints the error of an expression, and goes on.
+// After an error or a `continue`, gdb drops the commands of other breakpoints at the same address.
+// So the conditions note which ones were hit, and the first one prints for all of them.
+// `frame apply -c` prints the error of an expression, and goes on.
 std::string script_of(const std::vector<AddedLine>& lines) {
-  std::string script = "set width 0\nset print pretty off\nset breakpoint pending off\n";
+  std::string visit;
+  std::string breakpoints;
   for (std::size_t i = 0; i < lines.size(); ++i) {
-    script += fmt::format(
-        "break {}\ncommands\nsilent\necho \\036\nprintf \"{} %d %.9f\", $node, $time\necho \\037\n",
-        lines[i].location, i);
+    visit += fmt::format(
+        "if $hit{0}\nset $hit{0} = 0\n"
+        "echo \\036\nprintf \"{0} %d %.9f\", $node, $time\necho \\037\n",
+        i);
     for (const std::string& expression : lines[i].expressions)
-      script += fmt::format("frame apply 1 -q -c output {}\necho \\037\n", expression);
-    script += "end\n";
+      visit += fmt::format("frame apply 1 -q -c output {}\necho \\037\n", expression);
+    visit += "end\n";
+    breakpoints += fmt::format(
+        "set $hit{0} = 0\nbreak {1}\ncondition $bpnum ($hit{0} = 1) != 0\n"
+        "commands\nsilent\nvisit\ncontinue\nend\n",
+        i, lines[i].location);
   }
-  for (const AddedLine& line : lines)
-    script += fmt::format("break {}\ncommands\nsilent\ncontinue\nend\n", line.location);
-  return script + "continue\n";
+  return fmt::format(
+      "set width 0\nset print pretty off\nset breakpoint pending off\n"
+      "define visit\n{}end\n{}continue\n",
+      visit, breakpoints);
 }
 
 RunEvent event_of_visit(const std::string& visit, const std::vector<AddedLine>& lines) {

@@ -226,7 +226,8 @@ class Services(WithImages):
 
     def test_a_program_sees_neither_other_processes_nor_the_machine(self):
         self.compose({"a": {"run": "sleep 1; ps -o comm >/ps; xargs </ps; ulimit -u; cat "
-                                   "/proc/1/cmdline /proc/interrupts 2>&1 | grep -c 'No such'; " + UP},
+                                   "/proc/1/cmdline /proc/interrupts 2>&1 | grep -c 'No such'; "
+                                   + UP},
                       "b": {"run": "echo up; exec nc -l -p 1"}})
         self.short_test()
         self.assertEqual(self.said(), ["COMMAND sh ps", "unlimited", "2"])

@@ -81,9 +81,10 @@ class Gdb(Debugged):
     def follow_across_restart(self, function, total):
         output = self.gdb(
             f"break {function} if count == 9", "continue", "bt 2", "set language c",
-            f"print {total}", "next", "next", f"print {total}", "delete", f"watch {total}", "continue", "continue",
-            WHERE, "reverse-continue", f"print {total}", "reverse-continue", "x/i $pc", WHERE,
-            "delete", f"break {function}", "continue", "print count", "delete", "continue")
+            f"print {total}", "next", "next", f"print {total}", "delete", f"watch {total}",
+            "continue", "continue", WHERE, "reverse-continue", f"print {total}", "reverse-continue",
+            "x/i $pc", WHERE, "delete", f"break {function}", "continue", "print count", "delete",
+            "continue")
         self.assert_in_order(
             output, r"n1 at 0\.\d+ s, at the beginning", r"#0 .*tick \(count=9\)", "#1 ",
             r"\$1 = 36\n", r"\$2 = 45\n", "New value = 1\n", "New value = 3\n", r"at 1\.2",
@@ -223,8 +224,8 @@ class AddedLines(Debugged):
                             "--print", "tick,same")
         self.assert_in_order(
             output, rf"0\.1\d+ s  n2 log +{line}: count = 1, \*nothing: Cannot access memory",
-            r"\(total, 1\) = 1\n", "tick: same = 0\n", "n1 log +child\n", r"n1 log [^\n]*count = 9,",
-            r"1\.000000 s  fault", r"n1 log [^\n]*count = 1,")
+            r"\(total, 1\) = 1\n", "tick: same = 0\n", "n1 log +child\n",
+            r"n1 log [^\n]*count = 9,", r"1\.000000 s  fault", r"n1 log [^\n]*count = 1,")
         events = map(json.loads, self.debug("--print", f"{line},count", "--json", "--node", "n2",
                                             "--from", "2", "--to", "3").splitlines())
         self.assertEqual([(one["from"], one["text"]) for one in events if one["kind"] == "log"],

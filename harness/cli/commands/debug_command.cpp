@@ -11,6 +11,7 @@
 #include "harness/cli/plan_flags.hpp"
 #include "harness/core/environment.hpp"
 #include "harness/core/errors.hpp"
+#include "harness/core/nemesis_op.hpp"
 #include "harness/core/node_numbering.hpp"
 #include "harness/core/tested_command.hpp"
 #include "harness/core/tools/own_command.hpp"
@@ -126,7 +127,8 @@ void print_values(const DebugOptions& options, const debug::Recording& recording
   navigator.require_same_run();
   std::erase_if(visits, [&](const RunEvent& visit) { return !window.contains(visit.at); });
   ensure_trace(recorded, history);
-  const auto is_shown = [](const RunEvent& event) {
+  const auto is_shown = [&](const RunEvent& event) {
+    if (event.position && history[*event.position].f == kAsked) return false;
     const std::string clients = node_name(kClients);
     return event.kind != RunEvent::Kind::log && event.from != clients && event.to != clients;
   };
