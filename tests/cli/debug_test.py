@@ -176,6 +176,13 @@ class Blame(Debugged):
         self.assert_in_order(self.gdb("bt"), r"n2 at 1\.2\d+ s, at its end: n2 did not come back",
                              r"(exit \(status=3|in exit)", " in work ")
 
+    def test_the_command_that_a_search_offers(self):
+        self.build("node.c", programs.C_TICKER)
+        self.describe(nodes=2, start=["{target}/node", "crashes"])
+        said = self.run_program("campaign --target kv --env virtual --seeds 1-2 --no-shrink", 1)
+        run = re.search(r"^  debug    .* debug (\S+)$", said.stdout, re.M)[1]
+        self.assertIn("// the crash", self.gdb("frame", options=(run,)))
+
     def test_the_message_that_breaks_a_rule(self):
         self.build("node.c", programs.HASTY_FOLLOWER)
         self.write("kv/decoder.py", DECODER)

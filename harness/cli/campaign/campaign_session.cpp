@@ -357,6 +357,7 @@ class CampaignSession {
     if (no_page.empty()) fmt::print("  report   {}\n", page().string());
     fmt::print("  journal  {}\n", (setup_.directory / kCampaignFile).string());
     print_unshrunk(summary);
+    offer_debugger(summary);
     files.print_places();
     if (!options_.shared) code_->print_place(stdout);
     if (summary.total.missing() > 0) {

@@ -106,6 +106,19 @@ void print_unshrunk(const CampaignSummary& summary) {
   }
 }
 
+void offer_debugger(const CampaignSummary& summary) {
+  const auto first = std::ranges::find_if(summary.causes, is_stored_failure);
+  if (first == summary.causes.end()) return;
+  const ShortTest* const test = first->short_test();
+  const std::string run = test != nullptr ? test->run.string() : first->first.kept;
+  try {
+    if (traits_of(open_recorded("debug", "", run).plan.environment).emulates_kernel)
+      fmt::print("  debug    {}\n", own_command("debug " + shell_word(run)));
+  } catch (const UsageError&) {  // The user has removed the run.
+    return;
+  }
+}
+
 void point_at_failure(const CampaignSummary& summary, const std::string& results) {
   const auto first = std::ranges::find_if(summary.causes, is_stored_failure);
   if (first == summary.causes.end()) return;

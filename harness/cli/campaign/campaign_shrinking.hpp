@@ -40,6 +40,8 @@ class CampaignShrinking {
 
 // Offers `shrink` for the first failure that has no short test.
 void print_unshrunk(const CampaignSummary& summary);
+// Offers `debug` for the first failure, with its shortest run.
+void offer_debugger(const CampaignSummary& summary);
 // Makes the example of the first failure the latest run below `results`, if there is one.
 void point_at_failure(const CampaignSummary& summary, const std::string& results);
 
