@@ -8,6 +8,7 @@
 #include <sys/syscall.h>
 #include <sys/wait.h>
 
+#include <algorithm>
 #include <csignal>
 #include <cstdio>
 #include <filesystem>
@@ -35,16 +36,24 @@ set may-call-functions off
 set may-write-memory off
 set may-write-registers off
 define node
-  monitor go $arg0
-  disconnect
-  target remote {socket}
+  if $argc == 0
+    monitor when
+  else
+    monitor go $arg0
+    disconnect
+    target remote {socket}
+  end
 end
 document node
 Show another node at the same moment: node n2
 With `node all`, breakpoints hold on every node, and $node says which one has stopped.
 end
 define second
-  node $arg0
+  if $argc == 0
+    node
+  else
+    node $arg0
+  end
 end
 document second
 Go to another time of the run, forwards or backwards: second 1.5
@@ -136,14 +145,14 @@ Session Session::of(Navigator& navigator, GdbServer& server, const std::string& 
     throw SystemError(printable(program.path) + ": the program's file is gone");
   if (::stat(program.path.c_str(), &ours) == 0 && its.st_size == ours.st_size &&
       its.st_mtime == ours.st_mtime) {
-    return {server, program, program.path, scratch};
+    return {server, program, program.path, scratch, navigator.stop().shown.thread};
   }
   const fs::path copy = fs::path(scratch) / "program" / fs::path(program.path).filename();
   fs::create_directories(copy.parent_path());
   std::ofstream(copy, std::ios::binary)
       << std::ifstream(fmt::format("/proc/self/fd/{}", file.get()), std::ios::binary).rdbuf();
   fs::permissions(copy, fs::perms::owner_all);
-  return {server, program, copy, scratch};
+  return {server, program, copy, scratch, navigator.stop().shown.thread};
 }
 
 int run_gdb(const Session& session, std::vector<std::string> command, int output) {
@@ -167,6 +176,14 @@ int run_delve(const Session& session, std::vector<std::string> command) {
                      fmt::format("#!/bin/sh\n[ \"$1\" = replay ] || exec echo 'rr version 5.8.0'\n"
                                  "printf '%s\\n' {} >&2\n",
                                  shell_word(line)));
+  // Delve begins on a random thread, and only its terminal runs a script.
+  if (std::ranges::any_of(command,
+                          [](const auto& word) { return word.starts_with("--headless"); })) {
+    fmt::print("Choose thread {} first.\n", session.thread);
+  } else {
+    write_private_file(session.scratch + "/init", fmt::format("thread {}\n", session.thread));
+    command.insert(command.begin() + 1, {"--init", session.scratch + "/init"});
+  }
   command.insert(command.begin() + 1, {"replay", folder});
   return run_debugger(session, listener, std::move(command), [&folder] {
     const char* const path = std::getenv("PATH");

@@ -14,6 +14,7 @@ struct Session {
   inspection::ShownProgram program;
   std::string executable;  // a path of the program on this machine
   std::string scratch;     // Only we may enter this folder.
+  int thread = 0;          // It has stopped first.
 
   // Copies the program out of the world, unless the machine has the same file.
   static Session of(Navigator& navigator, GdbServer& server, const std::string& scratch);

@@ -113,7 +113,7 @@ void GdbServer::say(const std::string& line) {
 
 // An empty answer means that we do not know the packet.
 std::string GdbServer::answer(std::string_view packet) {
-  if (packet == "?") return stop_reply({});
+  if (packet == "?") return stop_reply({}, 0);
   if (packet == "g") return registers();
   if (packet == "bc") return move(false, 0, true);
   if (packet == "bs")
@@ -290,6 +290,8 @@ void GdbServer::tell_arrival(const Arrival& arrival) {
     say(differing.empty()
             ? "[The run has ended as it was recorded. This is the program's last moment.]"
             : fmt::format("[The run has ended, but {} is not as it was recorded.]", differing));
+  } else if (arrival.kind == Arrival::Kind::at_start) {
+    say("[There is no earlier hit. This is the program's first moment.]");
   } else if (stop.status != 0) {
     say(fmt::format("[{} is about to exit with status {}]", place_of(stop), stop.status));
   } else if (stop.shown.node != told_.node) {
@@ -298,11 +300,11 @@ void GdbServer::tell_arrival(const Arrival& arrival) {
 }
 
 // Delve knows the two ends of a recording by the signals 0 and 9, and gdb by "replaylog".
-std::string GdbServer::stop_reply(const Arrival& arrival) {
+std::string GdbServer::stop_reply(const Arrival& arrival, int usual_signal) {
   const inspection::Stop& stop = navigator_.stop();
   told_ = stop.shown;
   read_thread_ = 0;
-  int signal = stop.signal != 0 ? remote_signal(stop.signal) : SIGTRAP;
+  int signal = stop.signal != 0 ? remote_signal(stop.signal) : usual_signal;
   std::string reason;
   if (arrival.kind == Arrival::Kind::interrupted) {
     signal = SIGINT;

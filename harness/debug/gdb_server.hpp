@@ -3,6 +3,7 @@
 // Whatever would change the run is refused. One thread.
 #pragma once
 
+#include <csignal>
 #include <cstdint>
 #include <map>
 #include <optional>
@@ -43,7 +44,7 @@ class GdbServer {
   std::optional<inspection::Site> site_at(std::uint64_t address);
   std::string resume(std::string_view actions);
   std::string move(bool is_forward, int stepped_thread, bool runs_others);
-  std::string stop_reply(const Arrival& arrival);
+  std::string stop_reply(const Arrival& arrival, int usual_signal = SIGTRAP);
   void tell_arrival(const Arrival& arrival);
   Result<void> jump(const std::string& place);
   std::string monitor(const std::string& command);

@@ -54,8 +54,8 @@ bool is_from_same_user(const FileDescriptor& connection) {
 Listener Listener::at_path(const std::string& path) {
   sockaddr_un address{AF_UNIX, {}};
   if (path.size() >= sizeof address.sun_path) {
-    throw SystemError(fmt::format("{}: the path of a socket can have at most {} bytes",
-                                  printable(path), sizeof address.sun_path - 1));
+    throw UsageError(fmt::format("{}: the path of a socket can have at most {} bytes",
+                                 printable(path), sizeof address.sun_path - 1));
   }
   path.copy(address.sun_path, path.size());
   const FileDescriptor trial(::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0));
@@ -69,7 +69,8 @@ Listener Listener::at_path(const std::string& path) {
   if (::fchmod(socket.get(), 0600) != 0 ||
       ::bind(socket.get(), generic(address), sizeof address) != 0 ||
       ::listen(socket.get(), 1) != 0) {
-    throw SystemError(local::system_failure(printable(path)).message);
+    throw UsageError(errno == EADDRINUSE ? printable(path) + ": it exists already"
+                                         : local::system_failure(printable(path)).message);
   }
   return {std::move(socket), path, true};
 }

@@ -46,6 +46,7 @@ Moment moment_of_step(const Step& step) {
     moment.description = "before it sends this message: " + step.text;
   } else if (step.began < step.at) {
     moment.kind = Moment::Kind::send;
+    moment.earliest = step.began;
     moment.description = "before it answers the client: " + step.text;
   } else {
     moment.description = "at the time of this: " + step.text;

@@ -26,6 +26,10 @@ struct Moment {
   NodeId receiver = kClients;
   std::string description = {};  // "before it sends this to n1: vote, term 2"
   bool may_be_too_late = false;  // If the program has ended by then, its last moment will do.
+  Time earliest = 0;             // No send before this time is meant.
+
+  // A client may follow a redirection, so the answer can come from another node than `nodes`.
+  bool is_answer() const { return kind == Kind::send && receiver == kClients; }
 };
 
 // Returns the moment that the run's findings blame, or the beginning of a run that has none.

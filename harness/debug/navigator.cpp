@@ -21,9 +21,8 @@ std::optional<inspection::Event> event_at(const Position& position) {
 }
 
 // A message leaves when its thread stops next. An answer must travel to the client, too.
-Duration time_to_search(const Moment& moment) {
-  const bool is_answer = moment.kind == Moment::Kind::send && moment.receiver == kClients;
-  return (is_answer ? 250 : 20) * kMillisecond;
+Time begin_of_search(const Moment& moment) {
+  return std::max(moment.earliest, moment.time - (moment.is_answer() ? 250 : 20) * kMillisecond);
 }
 
 }  // namespace
@@ -32,6 +31,7 @@ Duration time_to_search(const Moment& moment) {
 Navigator::Navigator(const Recording& recording, Time length, bool goes_back)
     : recording_(recording),
       checkpoints_(goes_back ? Checkpoints::default_max_bytes() : 0, 1),
+      length_(length),
       goes_back_(goes_back) {
   constexpr int kMaxCheckpoints = 20;
   const Duration interval =
@@ -81,16 +81,26 @@ void Navigator::require_same_run() const {
       run, own_command("replay " + run)));
 }
 
+// Programs may run a little longer than the history.
+void Navigator::require_within_run(Time time) const {
+  if (length_ == 0 || time <= length_ + kSecond) return;
+  throw UsageError(fmt::format("the run ends at {:.3f} s, before {:g} s", to_seconds(length_),
+                               to_seconds(time)));
+}
+
 int Navigator::go_to(const Moment& moment, const std::string& program_name) {
+  require_within_run(moment.time);
   selection_ = {moment.nodes, program_name};
   Position goal{{moment.time}};
   int fitting = moment.kind == Moment::Kind::time ? 1 : 0;
   if (moment.kind != Moment::Kind::time) {
-    const Time from = std::max<Time>(0, moment.time - time_to_search(moment));
+    const Time from = begin_of_search(moment);
     saves_.push_back(from / kMicrosecond * kMicrosecond);
     begin_before({from});
+    const inspection::Selection among{moment.is_answer() ? std::vector<NodeId>() : moment.nodes,
+                                      program_name};
     const inspection::Stop searched =
-        travel({.selection = selection_,
+        travel({.selection = among,
                 .until = {{moment.time}},
                 .from = moment.kind == Moment::Kind::any_failure ? 0 : from,
                 .failures = moment.kind != Moment::Kind::send,
@@ -99,13 +109,18 @@ int Navigator::go_to(const Moment& moment, const std::string& program_name) {
                 .passes_triggers = true});
     require_same_run();
     if (searched.last_trigger.exists()) {
+      selection_ = among;
       goal = searched.last_trigger;
       fitting = searched.similar_triggers + 1;
     }
   }
-  travel_to(goal, !moment.may_be_too_late);
-  if (moment.may_be_too_late && stop_.shown.thread == 0) travel_to_last_turn(goal);
-  require_same_run();
+  for (const bool passes_shells : {goal.moves.empty(), false}) {
+    selection_.passes_shells = passes_shells;
+    travel_to(goal, !moment.may_be_too_late);
+    if (moment.may_be_too_late && stop_.shown.thread == 0) travel_to_last_turn(goal);
+    require_same_run();
+    if (!passes_shells || (!replay_->is_over() && stop_.shown.thread != 0)) break;
+  }
   if (replay_->is_over() || stop_.shown.thread == 0) {
     throw UsageError(fmt::format(
         "{} does not run{} at {:.6f} s or later",
@@ -118,6 +133,7 @@ int Navigator::go_to(const Moment& moment, const std::string& program_name) {
 }
 
 void Navigator::go_to(Time time) {
+  require_within_run(time);
   const Position here = stop_.position;
   travel_to({{time}}, true);
   if (!replay_->is_over()) return;
@@ -127,6 +143,10 @@ void Navigator::go_to(Time time) {
 
 bool Navigator::select(const std::vector<NodeId>& nodes) {
   const inspection::Selection wanted{.nodes = nodes, .executable = selection_.executable};
+  if (nodes.empty()) {  // It goes on showing the present one.
+    selection_ = wanted;
+    return true;
+  }
   const auto shown =
       ask({{"do", "select"}, {"selection", wanted}}).body.at("shown").get<inspection::Shown>();
   if (shown.thread == 0) {

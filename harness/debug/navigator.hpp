@@ -57,6 +57,7 @@ class Navigator {
  private:
   inspection::Stop travel(const inspection::Trip& trip, const Interruption& interruption = {});
   void travel_to_last_turn(const inspection::Position& goal);
+  void require_within_run(Time time) const;
   void begin_before(inspection::Stretch stretch);
   void travel_to(const inspection::Position& position, bool awaits_program = false);
   // These return nullopt if they were interrupted.
@@ -73,6 +74,7 @@ class Navigator {
   inspection::Stop stop_;
   std::optional<Time> restart_at_;
   Time end_ = kNever;
+  Time length_;
   bool goes_back_;
   bool has_missed_watches_ = false;
   std::string differing_file_;

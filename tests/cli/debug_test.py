@@ -112,8 +112,18 @@ class Gdb(Debugged):
         self.assert_in_order(
             output, r"n1 at 1\.[56]", r"\$1 = 15\n", r"n2 at 1\.[56]", r"\$2 = 120\n",
             r"\(node on n2\).*\(node on n2\)", r" in main \(", r"\$3 = 6\n",
-            "expected a node from n1 to n2", "does not run at 99")
+            "expected a node from n1 to n2", "the run ends at .* before 99 s")
         self.assertEqual(sorted(re.findall(r"^n\d: 4$", output, re.M)), ["n1: 4", "n2: 4"])
+
+    def test_a_shell_that_starts_the_program_is_passed(self):
+        self.build("node.c", programs.C_TICKER)
+        self.describe(nodes=2, start=["sh", "-c", "echo; exec {target}/node"])
+        self.play((1, "nemesis", "invoke", "kill", None, "n1"),
+                  (2, "nemesis", "invoke", "start", None, "n1"), (3, 0, "invoke", "generate"))
+        output = self.gdb("break tick", "continue", "node n2", "node all", WHERE,
+                          options=("--at", "1.5"))
+        self.assert_in_order(output, r"n1 at 2\.0", "down or idle from 1.5", r"tick \(count=1\)",
+                             r"\nat \S+ 2 ")
 
     def test_patched_code_reads_as_in_its_file(self):
         self.run_tickers()
@@ -195,17 +205,28 @@ class Blame(Debugged):
         self.assertIn("acknowledge (match=4)", self.gdb("bt", options=("--line", line)))
         self.assertIn("the story has", self.debug("--line", "99", code=254))
 
-    def test_the_answer_to_a_lost_write(self):
+    def describe_store(self, nodes):
         self.build("node.c", programs.FORGETFUL_STORE)
         url = "http://{address}:7000"
-        self.describe(start=["{target}/node"], workloads=["register"], client={"http": {
-            "read": {"url": url + "/read"}, "write": {"url": url + "/write/{value}"},
-            "cas": {"url": url + "/unused/{old}/{new}"}}})
+        http = {"read": {"url": url + "/read"}, "write": {"url": url + "/write/{value}"},
+                "cas": {"url": url + "/unused/{old}/{new}"}}
+        self.describe(nodes=nodes, start=["{target}/node", "{node}"], workloads=["register"],
+                      client={"http": http})
+
+    def test_the_answer_to_a_lost_write(self):
+        self.describe_store(1)
         self.play((0.5, 0, "invoke", "write", 1, 41), (1, 0, "invoke", "write", 1, 42),
                   (1.0001, 1, "invoke", "read", 1), (2, "nemesis", "invoke", "restart", None, "n1"),
                   (3, 0, "invoke", "read", 1), code=1, nodes=1, workload="register")
         self.assert_in_order(self.gdb("bt"), "before it answers the client: write 42",
                              r'answer \(client=\d+, request=\S+ "GET /write/42')
+
+    def test_an_answer_after_a_redirection(self):
+        self.describe_store(2)
+        self.play((0.5, 0, "invoke", "write", 1, 41), (1, 1, "invoke", "read", 2), code=1,
+                  workload="register")
+        self.assert_in_order(self.gdb("bt"), r"n1 at 1\.0.* answers the client: read via n2",
+                             r'answer \(client=\d+, request=\S+ "GET /read')
 
     def test_a_command_that_was_fixed_does_not_end_as_recorded(self):
         self.build("node.c", "#include <unistd.h>\nint main() { sleep(1); return 3; }")
@@ -331,7 +352,8 @@ class Surroundings(Debugged):
     def test_wrong_requests_name_their_cause(self):
         self.run_tickers()
         for arguments, cause in ((("--node", "n3"), "a node from n1 to n2"),
-                                 (("--at", "99"), "does not run on n1 at 99"),
+                                 (("--at", "99"), "before 99 s"),
+                                 (("--socket", "schedule.jsonl"), "it exists already"),
                                  (("--program", "nope"), "a program named nope"),
                                  (("--line", "1"), "only a run that has failed"),
                                  (("--with", "nope"), "nope is not installed"),

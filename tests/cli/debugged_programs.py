@@ -138,7 +138,7 @@ int main(int count, char **words) {
   }
 }
 """
-# It keeps one register in memory only, and answers /read and /write/VALUE.
+# It keeps one register in memory only, and answers /read and /write/VALUE. n2 redirects to n1.
 FORGETFUL_STORE = r"""
 #include <arpa/inet.h>
 #include <stdio.h>
@@ -152,7 +152,7 @@ void answer(int client, const char *request) {
   write(client, text, sprintf(text, "HTTP/1.0 200 OK\r\n\r\n%s", value));
 }
 
-int main(void) {
+int main(int count, char **words) {
   int server = socket(AF_INET, SOCK_STREAM, 0);
   struct sockaddr_in own = {AF_INET, htons(7000)};
   bind(server, (void *)&own, sizeof own);
@@ -163,7 +163,8 @@ int main(void) {
     int client = accept(server, 0, 0);
     read(client, request, 998);
     sscanf(request, "GET /write/%19s", value);
-    answer(client, request);
+    if (words[1][1] == '1') answer(client, request);
+    else dprintf(client, "HTTP/1.0 307 X\r\nLocation: http://10.99.0.1:7000/read\r\n\r\n");
     close(client);
   }
 }

@@ -68,9 +68,10 @@ debug::Recording recording_of(const DebugOptions& options, History& history) {
   require_target(recorded);
   name_nodes_as_in(recorded.plan);
   history = history_of(recorded).ops;
-  const bool was_interrupted = stop_reason(history) == kInterrupted ||
-                               stored_halt(recorded.run).value_or(Halt()).is_interruption;
   const Source stored = require<UsageError>(Source::open(recorded.run.file(kHistoryFile)));
+  const bool was_interrupted = stop_reason(history) == kInterrupted ||
+                               stored_halt(recorded.run).value_or(Halt()).is_interruption ||
+                               !stored.text().ends_with('\n');
   return {recorded,
           was_interrupted ? Repetition::of_unfinished(recorded, history)
                           : Repetition{recorded.schedule},
@@ -96,7 +97,7 @@ debug::Moment chosen_moment(const DebugOptions& options, const RecordedRun& reco
                    : debug::blamed_moment(recorded, history);
   if (options.at) moment = {.time = parse_moment("--at", *options.at), .nodes = moment.nodes};
   const std::vector<NodeId> nodes = chosen_nodes(options, recorded.plan.nodes);
-  if (nodes.empty() || nodes == moment.nodes) return moment;
+  if (nodes.empty() || (nodes == moment.nodes && !moment.is_answer())) return moment;
   return {.time = moment.time, .nodes = nodes, .may_be_too_late = moment.may_be_too_late};
 }
 
@@ -166,14 +167,14 @@ int run_debugger_of(const DebugOptions& options, const debug::Session& session) 
       shell_words(options.with.value_or(suits_delve ? "dlv" : "gdb"));
   if (std::filesystem::path(command.front()).filename().string().starts_with("dlv")) {
     fmt::print(
-        "`rewind` goes backwards, `restart n1` to another node, and `restart 1.5` to "
-        "another second.\n\n");
+        "`rewind` goes backwards, `restart NODE` to another node, and `restart SECONDS` to "
+        "another time.\n\n");
     return run_delve(session, command);
   }
   if (session.program.is_go && !options.with)
     fmt::print("Install Delve (dlv) to see goroutines and maps.\n");
   fmt::print(
-      "`reverse-continue` goes backwards, `node n1` to another node, and `second 1.5` to "
+      "`reverse-continue` goes backwards, `node NAME` to another node, and `second 1.5` to "
       "another time.\n\n");
   return run_gdb(session, command);
 }
@@ -199,6 +200,8 @@ int open_debugger(const DebugOptions& options, const debug::Recording& recording
     fmt::print("The program is down at {:.6f} s, so this is its last moment before.\n",
                to_seconds(moment.time));
   }
+  if (options.at && navigator.stop().time > moment.time + 100 * kMillisecond)
+    fmt::print("The program is down or idle from {:.6f} s until then.\n", to_seconds(moment.time));
   print_limit_of_runtime(session.program);
   const int code = run_debugger_of(options, session);
   navigator.require_same_run();

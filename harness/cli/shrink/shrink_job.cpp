@@ -90,7 +90,9 @@ class ShrinkJob {
                                 : std::vector{failed_.failure},
                time_.end_of_steps(), stand_ins_for(failed_));
     is_stand_in_ = steps_ && steps_->is_stand_in;
-    if (is_stand_in_ || !steps_ || !steps_->rate.runs_to_rule_out()) lower_stored_rate();
+    // After Ctrl-C the steps may have no rate only because nobody has measured it.
+    if (is_stand_in_ || !steps_ || (!steps_->rate.runs_to_rule_out() && !has_seen_signal()))
+      lower_stored_rate();
     return conclude(steps_ ? schedule_of_steps() : search_schedule(failed_));
   }
 

@@ -147,8 +147,11 @@ bool ProgramView::fits(const Process& process, const inspection::Selection& sele
     return false;
   if (!selection.nodes.empty() && std::ranges::count(selection.nodes, node) == 0) return false;
   if (selection.executable != 0) return executable_of(process) == selection.executable;
-  return selection.name.empty() ? !process.program->is_command
-                                : name_of_file(process.image.code.front()) == selection.name;
+  const std::string_view name = name_of_file(process.image.code.front());
+  if (!selection.name.empty()) return name == selection.name;
+  constexpr std::string_view kShells[] = {"sh", "dash", "bash", "busybox", "env"};
+  return !process.program->is_command &&
+         !(selection.passes_shells && std::ranges::count(kShells, name) > 0);
 }
 
 std::uint64_t ProgramView::address_of(const Process& process, const inspection::Site& site) {

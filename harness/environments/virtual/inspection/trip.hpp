@@ -68,6 +68,7 @@ struct Selection {
   std::vector<NodeId> nodes = {};
   std::string name = {};         // of the executable
   std::uint64_t executable = 0;  // a hash of its content
+  bool passes_shells = false;    // These mostly just start the program that is meant.
 };
 
 struct Trip {
@@ -124,7 +125,7 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Event, kind, address, size)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Move, event, count)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Position, stretch, moves)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Site, file, offset, process)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Selection, nodes, name, executable)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Selection, nodes, name, executable, passes_shells)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Trip, selection, until, awaits_program, from, breakpoints,
                                    watchpoints, failures, sends, receiver, thread, turns, steps,
                                    stepped, passes_triggers)
