@@ -8,7 +8,8 @@ bool says_failure(const FailureField& field, const Json& body) {
   if (!body.is_structured() || !body.contains(pointer)) return false;
   const Json& value = body.at(pointer);
   if (field.unless) return value != *field.unless;
-  return !value.empty() && value != false && value != 0 && value != "";
+  if (value.is_string()) return !value.get_ref<const std::string&>().empty();
+  return !value.empty() && value != false && value != 0;
 }
 
 }  // namespace

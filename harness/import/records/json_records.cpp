@@ -27,7 +27,8 @@ class JsonRecordReader : public RecordReader {
     record.follows_list = has_list_ended_;
     if (parser_.parse(at_, record.tree, record)) {
       end_ = at_;
-      if (count_ == 0) has_lines_ = text_.substr(0, end_).find('\n', record.offset) == text_.npos;
+      if (count_ == 0)
+        has_lines_ = text_.substr(0, end_).find('\n', record.offset) == std::string_view::npos;
       ++count_;
       return true;
     }

@@ -9,6 +9,7 @@
 #include "harness/import/schema/other_names.hpp"
 #include "harness/import/schema/time_names.hpp"
 #include "harness/json/json_value.hpp"
+#include "harness/store/jsonl/op_words.hpp"
 
 namespace faultline {
 
