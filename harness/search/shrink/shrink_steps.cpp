@@ -236,6 +236,7 @@ class StepShrinker {
     for (std::size_t before = 0; before != best().size() && !trials_.is_stopped();) {
       before = best().size();
       drop_parts(kMaxParts);
+      drop_frequent_kinds();
       if (before == best().size() && before > kMaxParts) drop_parts(before);
     }
   }

@@ -190,7 +190,7 @@ std::vector<std::string> frequent_kinds(const StepList& steps) {
   }
   std::vector<std::string> kinds;
   for (const auto& [kind, count] : counts) {
-    if (10 * count >= count_steps(steps)) kinds.push_back(kind);
+    if (count > 1 && 16 * count >= count_steps(steps)) kinds.push_back(kind);
   }
   std::ranges::stable_sort(kinds, std::greater(), [&](const auto& kind) { return counts[kind]; });
   return kinds;
