@@ -39,7 +39,7 @@ FOREIGN = {"--archive", "--auto-compaction-retention", "--cap-add", "--component
            "--arm64", "--clusters", "--device", "--with", "--most-runs", "--no-install",
            "--nodaemon", "--plain", "--prefix", "--privileged", "--repetitions", "--rm", "--runs",
            "--server-side", "--token", "--test", "--gtest_list_tests", "--kernels", "--username",
-           "--ssh-private-key", "--strict-host-key-checking",
+           "--ssh-private-key", "--strict-host-key-checking", "--headless", "--listen",
            "--security-opt", "--strict-reconfig-check", "--wait"}  # options of other programs
 
 

@@ -225,7 +225,7 @@ std::vector<std::string> examples_of(const Program& program, const std::string& 
 // long, or need more files gets --help, so that only the names of its options are read.
 std::string shortened(const std::string& example) {
   for (const char* word : {"doctor", "serve", "shrink", "maelstrom", "etcd", "merge", "campaigns/",
-                           "--attempts", "| "}) {
+                           "--attempts", "debug", "| "}) {
     if (example.find(word) != std::string::npos) return example + " --help";
   }
   if (example.starts_with("run ")) return example.substr(0, example.find(" -- ")) + " --help";
