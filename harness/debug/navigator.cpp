@@ -114,6 +114,7 @@ int Navigator::go_to(const Moment& moment, const std::string& program_name) {
       fitting = searched.similar_triggers + 1;
     }
   }
+  // A shell is shown only if it made the send or the failure, or if no other program runs.
   for (const bool passes_shells : {goal.moves.empty(), false}) {
     selection_.passes_shells = passes_shells;
     travel_to(goal, !moment.may_be_too_late);

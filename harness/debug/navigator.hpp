@@ -13,7 +13,7 @@
 
 namespace faultline::debug {
 
-// What makes the debugger stop.
+// A move stops at the first of these that it meets.
 struct Triggers {
   std::vector<inspection::Site> breakpoints = {};
   std::vector<inspection::Event> watchpoints = {};

@@ -43,6 +43,43 @@ def step(state, f, value, type, result=None):
 # The key is the name of a built-in model; None stands for the example of the manual.
 SOURCES = {"cas-register": None, "fifo-queue": QUEUE, "mutex": LOCK,
            "owner-aware-mutex": OWNED_LOCK, "lossy-register": LOSSY}
+# It keeps the accounts of all clients in files, and loses each deposit of LOST.
+BANK = """
+import fcntl, json, sys
+for line in sys.stdin:
+    value = json.loads(line)["value"]
+    with open(sys.argv[1] + value["account"], "a+") as file:
+        fcntl.flock(file, fcntl.LOCK_EX)
+        file.seek(0)
+        total = len(file.read()) + value.get("amount", 0)
+        file.write("x" * value.get("amount", 0) * (value.get("amount") != int(sys.argv[2])))
+    print(json.dumps({"type": "ok", "value": {"odd": total % 2 == 1, "total": total}}), flush=True)
+"""
+# It refuses every step in a second state, since a model must be able to refuse.
+LOGGER = """#!/usr/bin/python3
+import sys
+print('{"initial": 0}', flush=True)
+with open("asked", "w", buffering=1) as asked:
+    for line in sys.stdin:
+        asked.write(line)
+        print([0, 1] if line.startswith('{"state":0') else [], flush=True)
+"""
+WORDS = """
+FIRST = {"initial": 0, "reads": ["read"], "describes": True}
+def step(state=None, f=None, value=None, describe=None, result=None, **others):
+    if describe:
+        return f"shelf of {state}" if describe == "state" else f"{f}s {value} jars"
+    return [value] if f == "write" else [state] * (result == state)
+"""
+# With a LIMIT, a put is refused in a state that the guess about growth has not tried.
+TEXT = """
+FIRST = {"initial": ""}
+def step(state, f, value, type, result=None):
+    print(file=open("asked", "a"))
+    if f == "get":
+        return [state] * (result == state)
+    return [state + value] if f == "append" else [value] * (len(state) < LIMIT)
+"""
 
 
 def call_of(model, rng, values):

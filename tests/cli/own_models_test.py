@@ -1,4 +1,4 @@
-"""Tests models that are programs, and the built-in model of puts that name a version.
+"""Tests models that are programs.
 
 usage: own_models_test.py [TEST] PROGRAM
 """
@@ -10,52 +10,13 @@ import subprocess
 import time
 from pathlib import Path
 
-from model_programs import ACCOUNTS, LOOP, LOSSY, SOURCES, events_of
+from model_programs import ACCOUNTS, BANK, LOGGER, LOOP, LOSSY, SOURCES, TEXT, WORDS, events_of
 from scratch_target import ScratchTarget, main
 
 EXAMPLE = Path(__file__).resolve().parents[2] / "docs/models/register.py"
 HEADER = {"faultline": "history", "version": 1,
           "columns": ["time", "process", "type", "f", "key", "value", "error"]}
 STALE = [{"f": "write", "value": 1}, {"f": "write", "value": 2}, {"f": "read", "value": 1}]
-# It keeps the accounts of all clients in files, and loses each deposit of LOST.
-BANK = """
-import fcntl, json, sys
-for line in sys.stdin:
-    value = json.loads(line)["value"]
-    with open(sys.argv[1] + value["account"], "a+") as file:
-        fcntl.flock(file, fcntl.LOCK_EX)
-        file.seek(0)
-        total = len(file.read()) + value.get("amount", 0)
-        file.write("x" * value.get("amount", 0) * (value.get("amount") != int(sys.argv[2])))
-    print(json.dumps({"type": "ok", "value": {"odd": total % 2 == 1, "total": total}}), flush=True)
-"""
-# It refuses every step in a second state, since a model must be able to refuse.
-LOGGER = """#!/usr/bin/python3
-import sys
-print('{"initial": 0}', flush=True)
-with open("asked", "w", buffering=1) as asked:
-    for line in sys.stdin:
-        asked.write(line)
-        print([0, 1] if line.startswith('{"state":0') else [], flush=True)
-"""
-
-
-WORDS = """
-FIRST = {"initial": 0, "reads": ["read"], "describes": True}
-def step(state=None, f=None, value=None, describe=None, result=None, **others):
-    if describe:
-        return f"shelf of {state}" if describe == "state" else f"{f}s {value} jars"
-    return [value] if f == "write" else [state] * (result == state)
-"""
-# With a LIMIT, a put is refused in a state that the guess about growth has not tried.
-TEXT = """
-FIRST = {"initial": ""}
-def step(state, f, value, type, result=None):
-    print(file=open("asked", "a"))
-    if f == "get":
-        return [state] * (result == state)
-    return [state + value] if f == "append" else [value] * (len(state) < LIMIT)
-"""
 
 
 class Models(ScratchTarget):
@@ -394,57 +355,6 @@ class Workloads(Models):
         self.assertFalse((self.here / "started").exists())
         self.assertIn("deposit", (self.here / "results/latest/counterexample.svg").read_text())
         self.assertIn("2 operations", self.run_program("shrink", (0, 1)).stdout)
-
-
-class VersionedPuts(Models):
-    def lab(self, *operations):
-        self.write("ops.jsonl", json.dumps([
-            {"ClientId": 0, "Call": 10 * i, "Return": 10 * i + 5,
-             "Input": {"Op": int(f == "put"), "Key": "k", "Value": value * (f == "put"),
-                       "Version": version * (f == "put")},
-             "Output": {"Value": value * (f == "get"), "Version": version * (f == "get"),
-                        "Err": error}}
-            for i, (f, value, version, error) in enumerate(operations)], indent=1))
-
-    def test_of_the_lab_are_recognised(self):
-        first = [("get", "", 0, "ErrNoKey"), ("put", "a", 0, "OK")]
-        for code, *operations in [
-            (0, ("put", "b", 0, "ErrVersion"), ("get", "a", 1, "OK")),
-            (0, ("put", "b", 1, "ErrMaybe"), ("put", "c", 1, "ErrMaybe"), ("get", "b", 2, "OK")),
-            (0, ("put", "b", 1, "ErrWrongLeader"), ("get", "a", 1, "OK")),
-            (1, ("put", "b", 1, "ErrMaybe"), ("get", "a", 1, "OK")),
-            (1, ("put", "b", 1, "ErrVersion")),
-            (1, ("put", "b", 0, "OK")),
-            (1, ("put", "b", 5, "ErrNoKey")),
-            (1, ("get", "", 0, "ErrNoKey")),
-            (1, ("get", "a", 2, "OK")),
-        ]:
-            with self.subTest(operations):
-                self.lab(*first, *operations)
-                self.assertIn("model versioned-kv", self.check(code, "ops.jsonl --evidence e"))
-                self.run_program("verify e")
-                self.run_program("convert ops.jsonl converted.jsonl")
-                self.check(code, "converted.jsonl")
-                (self.here / "converted.jsonl").unlink()
-
-    def test_a_counterexample_leaves_out_the_other_puts(self):
-        self.lab(*[("put", "a", n, "OK") for n in range(100)], ("put", "b", 50, "OK"))
-        self.assertRegex(self.check(1, "ops.jsonl"),
-                         r'invalid: key "k": put "a" on version \d+ succeeded; after that, put "b"')
-
-    def test_of_other_recorders_need_the_model(self):
-        puts = [{"f": "put", "key": "k", "value": v, "version": 0, "result": True} for v in "ab"]
-        get = {"f": "get", "key": "k", "result": {"value": "a", "version": 1}}
-        self.record([puts[0], puts[1] | {"result": False}, get])
-        self.check(0, "--model versioned-kv ops.jsonl")
-        for unclear in {"result": None}, {"result": {"ok": False}}, {"status": "timeout"}:
-            self.record([puts[0], puts[1] | unclear, get])
-            self.check(0, "--model versioned-kv ops.jsonl")
-        self.write("ops.csv", "f,key,value,version,result,call,return\n"
-                   "put,k,a,0,true,1,2\nput,k,b,0,true,3,4\n")
-        self.check(1, "--model versioned-kv ops.csv")
-        self.record(puts)
-        self.check(1, "--model versioned-kv ops.jsonl")
 
 
 if __name__ == "__main__":

@@ -294,7 +294,7 @@ void Inspector::handle(const Tripwires::Events& events) {
   }
 }
 
-// Of several, such as a shell and its server, it takes the one that has run last.
+// If several processes fit, such as a shell and its server, this takes the one that has run last.
 const Process* Inspector::choose_process() {
   if (view_.fits(*thread_->process, trip_.selection)) return thread_->process;
   const Process* chosen = nullptr;

@@ -1,5 +1,5 @@
-// What a debugger and the Inspector of a virtual world tell each other. The debugger orders a Trip,
-// and the world runs to a Stop. There it answers questions until it gets the next order.
+// These are the messages between a debugger and the Inspector of a virtual world. The debugger
+// orders a Trip, and the world runs to a Stop. There it answers questions until the next order.
 //
 // Only one thread runs at a time, so a moment has a name that holds in every replay: the stretch in
 // which a thread runs from one stop of the supervisor to the next, and some counts within it.

@@ -88,7 +88,7 @@ void Tripwires::resume(const Wanted& wanted, int signal) {
     std::array<std::uint8_t, 3> code{};
     Tracee(tid_).read(here, code.data(), code.size());
     const std::uint64_t length = length_if_unsteppable(code);
-    // That call restores the flags and the blocked signals itself, and does not come back.
+    // rt_sigreturn() restores the flags and the blocked signals itself, and does not return.
     const bool leaves_handler =
         code[0] == 0x0f && length == 2 &&
         peek_user(tid_, offsetof(user, regs.rax)) == std::uint64_t{SYS_rt_sigreturn};
