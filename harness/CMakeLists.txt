@@ -39,6 +39,7 @@ target_include_directories(faultline_libprotobuf SYSTEM INTERFACE ${FAULTLINE_PR
 
 add_subdirectory(json)
 add_subdirectory(yaml)
+add_subdirectory(proto)
 add_subdirectory(generators)
 add_subdirectory(messages)
 add_subdirectory(api)

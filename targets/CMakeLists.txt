@@ -30,7 +30,9 @@ faultline_library(faultline_target_parts
 
 # Requests to nodes that speak HTTP.
 faultline_library(faultline_http COLD SOURCES engine/http_connection.cpp engine/node_requests.cpp
-  LINK faultline_core faultline_inflated)
+  LINK faultline_core faultline_node_link)
+# With -O1, g++ 12 takes the frames of Asio's coroutines for a mismatch of new and delete.
+target_compile_options(faultline_http PRIVATE $<$<CXX_COMPILER_ID:GNU>:-Wno-mismatched-new-delete>)
 
 # Where the versions of real programs come from.
 set(FAULTLINE_INSTALL_SCRIPT ${CMAKE_CURRENT_BINARY_DIR}/install_script.cpp)
@@ -115,6 +117,7 @@ add_custom_command(OUTPUT ${FAULTLINE_LIBRARY_MAPPINGS}
 faultline_library(faultline_folder COLD
   SOURCES
     engine/api/api_description.cpp
+    engine/api/login_description.cpp
     engine/api/operation_list.cpp
     engine/api/transports.cpp
     engine/folder/asking.cpp
@@ -151,6 +154,7 @@ faultline_library(faultline_folder COLD
     engine/folder/question_connections.cpp
     engine/folder/readiness.cpp
     engine/folder/roles.cpp
+    engine/folder/setup_description.cpp
     engine/folder/stated_description.cpp
     engine/folder/store_value.cpp
     engine/folder/template.cpp

@@ -1,7 +1,9 @@
 add_subdirectory(grpc)
 add_subdirectory(openapi)
 
-faultline_library(faultline_inflated COLD SOURCES inflated.cpp LINK ZLIB::ZLIB)
+find_package(OpenSSL REQUIRED COMPONENTS SSL)
+faultline_library(faultline_node_link COLD SOURCES inflated.cpp node_link.cpp tls_session.cpp
+  LINK faultline_core OpenSSL::SSL ZLIB::ZLIB)
 
 faultline_library(faultline_api COLD SOURCES
   answer_body.cpp
@@ -19,19 +21,29 @@ faultline_library(faultline_api COLD SOURCES
   compare/server_errors.cpp
   compare/versions.cpp
   connections.cpp
+  credentials.cpp
+  draw/acceptance.cpp
+  draw/allowed_values.cpp
   draw/arguments.cpp
   draw/call_mix.cpp
+  draw/candidates.cpp
   draw/latest_writes.cpp
   draw/lifetimes.cpp
   draw/memory.cpp
   draw/pool_values.cpp
   draw/subject.cpp
+  draw/unused_arguments.cpp
   driver.cpp
   names.cpp
+  pages.cpp
   twin/twin_client.cpp
   LINK faultline_checkers faultline_generators faultline_json)
 # With -O1, g++ 12 takes the frames of Asio's coroutines for a mismatch of new and delete.
 target_compile_options(faultline_api PRIVATE $<$<CXX_COMPILER_ID:GNU>:-Wno-mismatched-new-delete>)
+
+# Boost.Regex takes long to compile, and this way only once.
+faultline_library(faultline_patterns COLD LIGHT SOURCES draw/pattern_texts.cpp LINK faultline_core)
+target_link_libraries(faultline_api PUBLIC faultline_patterns)
 
 faultline_library(faultline_twin COLD SOURCES
   twin/episodes.cpp

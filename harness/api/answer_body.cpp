@@ -23,8 +23,9 @@ Json exact_json_or_text(const std::string& text) {
 
 }  // namespace
 
-Json body_of_answer(const std::string& text) {
+Json body_of_answer(const std::string& text, bool is_list) {
   Json whole = exact_json_or_text(text);
+  if (is_list && whole.is_object()) return Json::array({std::move(whole)});
   if (!whole.is_string()) return whole;
   Json items = Json::array();
   std::istringstream lines(text);

@@ -4,6 +4,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -53,7 +54,31 @@ struct Shape {
   std::string format = {};
   std::vector<ShapeId> parts = {};
   std::vector<Member> members = {};
+  std::string pattern = {};               // a regular expression that a text must match
+  std::vector<std::string> matches = {};  // a few texts that do; they replace those of the pool
+  std::vector<std::string> quoted = {};   // in the prose about a text, where they may be examples
+  std::int64_t step = 1;                  // of a number (`multipleOf`)
+  bool has_unique_items = false;
 };
+
+// A constant with one of these formats is drawn in its own way.
+inline constexpr const char* kFieldMask = "field-mask";  // It names a field of the object beside it.
+inline constexpr const char* kLifetime = "lifetime";     // The first value that works is taken.
+
+// Returns the first few short texts that stand in quotes, such as US in `a country, e.g. "US"`.
+inline std::vector<std::string> quoted_in(std::string_view prose) {
+  constexpr std::size_t kMaxQuoted = 3;
+  constexpr std::size_t kMaxBytes = 60;
+  std::vector<std::string> all;
+  for (std::size_t open = 0; all.size() < kMaxQuoted;) {
+    open = prose.find_first_of("\"`", open);
+    const std::size_t close = open == prose.npos ? open : prose.find(prose[open], open + 1);
+    if (close == prose.npos) break;
+    if (close - open <= kMaxBytes) all.emplace_back(prose.substr(open + 1, close - open - 1));
+    open = close + 1;
+  }
+  return all;
+}
 
 // Says where the arguments of a call go in an HTTP request. The argument "body" is the body.
 struct HttpRoute {
@@ -65,12 +90,25 @@ struct HttpRoute {
     std::string separator =
         {};  // between the items of a list; without one, a query repeats the name
     bool keeps_slashes = false;  // A slash in the value is not percent-encoded.
+    std::string prefix = {};     // of the styles `label` and `matrix`: "." or ";name="
+    bool is_exploded = false;    // An object in a path is "a=1,b=2" and not "a,1,b,2".
+    std::string file_type = {};  // If it is not empty, this part of a form is sent as such a file.
   };
 
   std::string method;  // in capitals
   std::string path;    // It begins with a slash, and has "{name}" for each parameter in it.
   std::vector<Parameter> parameters = {};
   std::string content_type = "application/json";  // of the body
+  std::vector<Parameter> form = {};               // the fields of the body with their own encoding
+};
+
+// A header of an answer counts as its field below this step, which no JSON pointer can have.
+inline constexpr std::string_view kHeaderStep = "/~header";
+
+// The description's own statement that an argument takes a value of an earlier call.
+struct Link {
+  std::string argument;  // such as "/body/owner"
+  std::string field;     // a pattern such as "add /handle", or "add ?/body/name" for an argument
 };
 
 struct Call {
@@ -81,13 +119,34 @@ struct Call {
   std::uint32_t weight = 1;
   bool may_wait = false;  // It may block for ever by design, as a call that takes a lock does.
   bool is_linearizable = true;  // Otherwise it may be stale, not atomic, or depend on time.
+  bool returns_stream = false;  // Its answer is a list, if it ever ends.
+  bool is_secured = false;      // The description says that it needs credentials.
+  std::vector<Link> links = {};
+  // These arguments are needed. Some have a form in which '*' is one segment: "racks/*".
+  std::map<std::string, std::string> forms = {};
+  // The names of the schemas in its answer, by paths such as "" and "/items/*".
+  std::map<std::string, std::string> answer_types = {};
+  std::vector<std::string> answer_headers = {};  // that later calls may need, in lower case
+  std::string cursor = {};       // the argument that asks for a later page, such as "/page_token"
+  std::string next_cursor = {};  // the field of the answer with its value, if the user has named it
+  bool has_pages = true;         // If not, only its first answer is read.
+};
+
+// Says where a request has its token.
+struct SecurityScheme {
+  HttpRoute::Parameter::In in = HttpRoute::Parameter::In::header;
+  std::string name = "Authorization";
+  std::string prefix = "Bearer ";
 };
 
 // A call that the description has, but Faultline cannot send.
 struct UnusableCall {
   std::string name;
-  std::string why;  // "it returns a stream"
+  std::string why;                      // "it takes a stream"
+  std::optional<Call> as_a_read = {};  // It can be sent after all if the user says that it only reads.
 };
+inline constexpr const char* kUnreadStream =
+    "it returns a stream; if that ends by itself and changes nothing, list the call in 'reads'";
 
 struct Api {
   std::vector<Shape> shapes;
@@ -95,6 +154,8 @@ struct Api {
   std::vector<UnusableCall> unusable;
   std::string base;        // All paths follow this one, such as "/v1". It has no slash at its end.
   std::uint16_t port = 0;  // The description names it, or it is 0.
+  SecurityScheme scheme;
+  std::string token_path;  // where OAuth 2 gives out tokens, if the description says so
 
   ShapeId add(Shape shape) {
     shapes.push_back(std::move(shape));

@@ -1,5 +1,8 @@
 #include "harness/api/connections.hpp"
 
+#include "harness/api/names.hpp"
+#include "harness/api/pages.hpp"
+
 namespace faultline::api {
 namespace {
 
@@ -12,15 +15,24 @@ bool says_failure(const FailureField& field, const Json& body) {
   return !value.empty() && value != false && value != 0;
 }
 
+// Returns the reply to a call that was not sent, since its login has failed.
+Reply without_login(const Reply& login) {
+  const std::string body = login.body.is_null() ? "" : " " + bare_text(login.body);
+  const bool is_answered = login.is_answer() || login.status == kStatusOfFailure;
+  return {Reply::Kind::unserved, is_answered ? kLoginRefused : "login-failed", login.status + body};
+}
+
 }  // namespace
 
-Task<Reply> Connections::send(NodeId node, const Call& call, const Json& arguments,
+Task<Reply> Connections::send_once(NodeId node, const Call& call, const Json& arguments,
                               Duration timeout) {
   OfNode& its = nodes_[node];
   if (its.idle.empty()) its.idle.push_back(make_(node, its.count++));
   std::unique_ptr<Transport> transport = std::move(its.idle.back());
   its.idle.pop_back();
-  Reply reply = co_await transport->send(call, arguments, timeout);
+  const Credentials::Signed request = credentials_.sign(node, call, arguments);
+  transport->set_headers(request.headers);
+  Reply reply = co_await transport->send(call, request.arguments, timeout);
   its.idle.push_back(std::move(transport));
   if (call.is_read && (reply.status == "503" || reply.status == "UNAVAILABLE"))
     reply.kind = Reply::Kind::unserved;
@@ -32,7 +44,83 @@ Task<Reply> Connections::send(NodeId node, const Call& call, const Json& argumen
   const auto stated = api_.statuses.find(reply.status);
   if (stated != api_.statuses.end() && reply.kind != Reply::Kind::silent)
     reply.kind = stated->second;
+  if (!api_.login || &call != &api_.login->call) credentials_.see(node, call, reply);
   co_return reply;
+}
+
+Task<Reply> Connections::log_in(NodeId node, Duration timeout) {
+  const Json arguments = login_arguments_;
+  Reply reply = co_await send_once(node, api_.login->call, arguments, timeout);
+  // A form of a web page answers with a redirect.
+  if (reply.status == "302" && !reply.header("set-cookie").empty()) reply.kind = Reply::Kind::done;
+  if (reply.kind != Reply::Kind::done) co_return reply;
+  if (credentials_.renew(node, reply)) {
+    ++logins_;
+  } else {
+    reply = {Reply::Kind::refused, reply.status, "without a value for each entry of 'take'"};
+  }
+  co_return reply;
+}
+
+Task<Reply> Connections::send(NodeId node, const Call& call, const Json& arguments,
+                              Duration timeout) {
+  const bool may_log_in = api_.login && call.name != api_.login->call.name;
+  if (may_log_in && logins_ == 0 && (api_.login->is_stated || call.is_secured)) {
+    Reply reply = co_await send_after_login(node, call, arguments, timeout);
+    co_return reply;
+  }
+  Reply reply = co_await send_once(node, call, arguments, timeout);
+  if (!may_log_in) {
+    // A random call may have made the account, and another one has found its password.
+    if (api_.login && logins_ == 0 && reply.kind == Reply::Kind::done) login_arguments_ = arguments;
+  } else if (!api_.login->expired.contains(reply.status)) {
+    if (reply.is_answer()) admitted_.insert(call.name);
+  } else if (admitted_.contains(call.name) || !forbidden_.contains(call.name)) {
+    reply = co_await send_after_login(node, call, arguments, timeout);
+  }
+  co_return reply;
+}
+
+// A call that is turned away has had no effect, so it may be sent again.
+Task<Reply> Connections::send_after_login(NodeId node, const Call& call, const Json& arguments,
+                                          Duration timeout) {
+  const Reply login = co_await log_in(node, timeout);
+  const bool has_token = login.kind == Reply::Kind::done;
+  if (!has_token && (api_.login->is_stated || logins_ > 0)) co_return without_login(login);
+  const int logins = logins_;
+  Reply reply = co_await send_once(node, call, arguments, timeout);
+  if (!api_.login->expired.contains(reply.status)) {
+    if (reply.is_answer()) admitted_.insert(call.name);
+  } else if (admitted_.contains(call.name) || logins != logins_) {
+    // The token has not reached this node yet, or another login has replaced it.
+    reply.kind = Reply::Kind::unserved;
+  } else if (has_token) {
+    forbidden_.insert(call.name);
+  }
+  co_return reply;
+}
+
+Task<Reply> Connections::read_to_end(NodeId node, const Call& call, const Json& arguments,
+                                     Duration timeout) {
+  constexpr std::size_t kMaxPages = 100;
+  Reply all = co_await send(node, call, arguments, timeout);
+  if (all.kind != Reply::Kind::done) co_return all;
+  const Json first = all.body;
+  std::optional<Json> next = take_next_page(api_, call, arguments, all);
+  all.is_joined = next || all.body != first;
+  std::set<std::string> asked{json_text(arguments)};
+  for (Json previous = all.body; next && asked.insert(json_text(*next)).second;) {
+    if (asked.size() > kMaxPages) co_return Reply{Reply::Kind::unknown, "too-many-pages"};
+    const Json current = *next;
+    Reply page = co_await send(node, call, current, timeout);
+    if (page.kind == Reply::Kind::refused) break;  // Perhaps that was not a cursor.
+    if (page.kind != Reply::Kind::done) co_return page;
+    next = take_next_page(api_, call, current, page);
+    if (page.body == previous) break;
+    append_page(all.body, page.body);
+    previous = std::move(page.body);
+  }
+  co_return all;
 }
 
 }  // namespace faultline::api

@@ -1,13 +1,14 @@
 // Connections: the transports of a run. Clients and comparisons share them, so that as few programs
-// are started as possible. On the run's event loop.
+// are started as possible. They log in when that is needed. On the run's event loop.
 #pragma once
 
 #include <functional>
 #include <map>
 #include <memory>
+#include <set>
 #include <vector>
 
-#include "harness/api/tested_api.hpp"
+#include "harness/api/credentials.hpp"
 
 namespace faultline::api {
 
@@ -21,6 +22,12 @@ class Connections {
   // The reply has the kind that the user has given to its status. The references must outlive the
   // task.
   Task<Reply> send(NodeId node, const Call& call, const Json& arguments, Duration timeout);
+  // Does the same, and joins all pages of a listing. That is not atomic.
+  Task<Reply> read_to_end(NodeId node, const Call& call, const Json& arguments, Duration timeout);
+
+  // The API must have a login.
+  Task<Reply> log_in(NodeId node, Duration timeout);
+  bool has_logged_in() const { return logins_ > 0; }
 
  private:
   struct OfNode {
@@ -28,9 +35,18 @@ class Connections {
     int count = 0;
   };
 
+  Task<Reply> send_once(NodeId node, const Call& call, const Json& arguments, Duration timeout);
+  Task<Reply> send_after_login(NodeId node, const Call& call, const Json& arguments,
+                               Duration timeout);
+
   const TestedApi& api_;
   const MakeTransport make_;
   std::map<NodeId, OfNode> nodes_;
+  Credentials credentials_{api_};
+  Json login_arguments_ = api_.login ? api_.login->arguments : Json();
+  int logins_ = 0;                   // that have succeeded
+  std::set<std::string> admitted_;   // the calls that have got past the check of their credentials
+  std::set<std::string> forbidden_;  // the calls that even a new token does not help
 };
 
 }  // namespace faultline::api

@@ -113,12 +113,19 @@ class Driver final : public ApiDriver {
   // A read that names no call asks whether the node serves. The reads take turns at that.
   Task<Op> probe(NodeId node, Op op) {
     const Call* call = nullptr;
-    while (call == nullptr || !call->is_read || call->may_wait)
+    const auto always_ends = [](const Call& one) {
+      return one.is_read && !one.may_wait && !one.returns_stream;
+    };
+    const bool takes_streams = std::ranges::none_of(api_.calls, always_ends);
+    while (call == nullptr || !call->is_read || call->may_wait ||
+           (call->returns_stream && !takes_streams))
       call = &api_.calls[probes_++ % api_.calls.size()];
     Rng rng(probes_);
-    const Json arguments = draw_arguments(api_, *call, Memory(), rng, Optionals::none);
+    const Json arguments =
+        resolved(draw_arguments(api_, *call, Memory(), rng, Optionals::none), {}).value();
     const Reply reply = co_await connections_.send(node, *call, arguments, setup_.timeout);
-    co_return reply.is_answer() ? completion(op, OpType::ok) : completion_with(op, *call, reply);
+    const bool serves = reply.is_answer() || reply.status == kLoginRefused;
+    co_return serves ? completion(op, OpType::ok) : completion_with(op, *call, reply);
   }
 
   Task<Op> call(NodeId node, Op op) {
@@ -135,10 +142,12 @@ class Driver final : public ApiDriver {
                               : connections_.send(node, *call, *arguments, setup_.timeout);
     const Reply reply = co_await std::move(sending);
     comparer_.see_reply(node, request, reply, was_healed && setup_.is_healed());
+    const CallOp answered{call->name,   *arguments, sent->label,
+                          reply.status, reply.body, passed_headers(*call, reply)};
     answers_.erase(sent->label);
-    if (reply.kind == Reply::Kind::done && !sent->label.empty()) answers_[sent->label] = reply.body;
+    if (reply.kind == Reply::Kind::done) add_answer(answered, answers_);
     Op done = completion_with(op, *call, reply);
-    done.value = CallOp{call->name, *arguments, sent->label, reply.status, reply.body}.value();
+    done.value = answered.value();
     co_return done;
   }
 

@@ -3,6 +3,7 @@
 
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -31,7 +32,25 @@ struct FailureField {
 // A call that has failed in that way gets this status.
 inline constexpr const char* kStatusOfFailure = "error";
 
+// The call that gets a token or a cookie. It is not a part of the history.
+struct Login {
+  Call call;
+  Json arguments = Json::object();
+  Headers headers = {};
+  // Where the answer has each secret: a JSON pointer, or kHeaderStep and "/name". Without any, the
+  // secret "token" is the text of the answer that looks most like one.
+  std::map<std::string, std::string> take = {};
+  std::set<std::string> expired = {"401", "UNAUTHENTICATED"};  // the statuses that ask for a login
+  bool is_stated = false;  // The user has named it. Otherwise it is used only if it is needed.
+};
+// A call gets this status, and is not sent, if the login that the user has named is refused.
+inline constexpr const char* kLoginRefused = "login-refused";
+
 struct TestedApi : Api {
+  // These texts, and those among the arguments, may have {secret:NAME}.
+  Headers headers;
+  std::string token;  // It is sent as `scheme` says, unless it is empty.
+  std::optional<Login> login;
   std::optional<FailureField> failure;
   std::vector<FixedArgument> fixed;
   std::map<std::string, Reply::Kind> statuses;  // These replace the usual meanings.

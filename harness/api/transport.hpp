@@ -4,6 +4,8 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <utility>
+#include <vector>
 
 #include "harness/api/api.hpp"
 #include "harness/core/clock.hpp"
@@ -11,6 +13,8 @@
 #include "harness/core/op.hpp"
 
 namespace faultline::api {
+
+using Headers = std::vector<std::pair<std::string, std::string>>;
 
 struct Reply {
   enum class Kind : std::uint8_t {
@@ -25,6 +29,14 @@ struct Reply {
   std::string status = {};  // "404", "NOT_FOUND", "timeout"
   Json body = {};           // A body that is not JSON is a text.
   std::optional<NodeId> redirected_to = {};
+  Headers headers = {};   // Their names are in lower case.
+  bool is_joined = false;  // The body was put together from the pages of a listing.
+
+  // Returns an empty text if there is no such header.
+  std::string header(std::string_view name) const {
+    const auto found = std::ranges::find(headers, name, &Headers::value_type::first);
+    return found == headers.end() ? "" : found->second;
+  }
 
   bool is_answer() const { return kind == Kind::done || kind == Kind::refused; }
   // Returns the outcome of a write with this reply.
@@ -37,6 +49,8 @@ struct Reply {
 class Transport {
  public:
   virtual ~Transport() = default;
+  // The following calls have these headers. A transport that has no such thing ignores them.
+  virtual void set_headers([[maybe_unused]] Headers headers) {}
   // The references must outlive the task.
   virtual Task<Reply> send(const Call& call, const Json& arguments, Duration timeout) = 0;
 };

@@ -35,6 +35,7 @@ faultline_library(faultline_core SOURCES
   tools/assertion_files.cpp
   tools/base64.cpp
   tools/closest_name.cpp
+  tools/deadline_watch.cpp
   tools/exit_status.cpp
   tools/fault_text.cpp
   tools/log_event.cpp

@@ -1,5 +1,6 @@
 faultline_library(faultline_doctor COLD SOURCES
   api_trial.cpp
+  call_rows.cpp
   client_trial.cpp
   diagnosis.cpp
   fault_trial.cpp

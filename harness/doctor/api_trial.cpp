@@ -13,6 +13,7 @@
 #include "harness/core/node_numbering.hpp"
 #include "harness/core/tools/interruption.hpp"
 #include "harness/core/tools/utf8.hpp"
+#include "harness/doctor/call_rows.hpp"
 #include "harness/registry/api_targets.hpp"
 #include "harness/registry/target_folders.hpp"
 #include "harness/scenario/scenario.hpp"
@@ -51,7 +52,7 @@ class ApiTrial {
       co_await compare("leaders");
       co_await compare(round == 0 || !can_compare("snapshot") ? "restart" : "snapshot");
     }
-    report_calls();
+    rows_.add(rows_of_calls(*setup_.api, history_, !death().empty()));
     report_comparisons();
     if (const std::string how = death(); !how.empty()) {
       rows_.add(local::Finding{
@@ -121,11 +122,14 @@ class ApiTrial {
     history_.push_back(std::move(event));
   }
 
-  // Every other call is one that has not succeeded yet. One that hangs is given up early.
+  // Every other call is one that has not succeeded yet. One that hangs is given up early. A first
+  // success prolongs the round, since other calls may have waited for it.
   Task<> send_calls() {
     std::map<std::string, int> tries;
     const std::vector<api::Call>& calls = setup_.api->calls;
-    for (int i = 0; i < std::clamp(12 * std::ssize(calls), 100L, 2'000L); ++i) {
+    constexpr long kMaxSent = 2'000;
+    const long usual = std::clamp(12 * std::ssize(calls), 100L, kMaxSent);
+    for (long i = 0, end = usual; i < end; ++i) {
       std::vector<const api::Call*> wanted;
       for (const api::Call& call : calls) {
         if (!succeeded_.contains(call.name) && tries[call.name] <= i / 10) wanted.push_back(&call);
@@ -134,8 +138,10 @@ class ApiTrial {
       const std::string name = api::CallOp::of(op)->name;
       if (timeouts_[name] >= kMaxTimeouts || !death().empty()) continue;
       ++tries[name];
-      const Op done = co_await send(op, i / 2 % layout_.nodes_with_clients);
-      if (done.type == OpType::ok) succeeded_.insert(name);
+      const Op done = co_await send(op, static_cast<NodeId>(i / 2) % layout_.nodes_with_clients);
+      const bool is_first = done.type == OpType::ok && succeeded_.insert(name).second;
+      if (is_first && succeeded_.size() < calls.size() && !is_bundled_)
+        end = std::clamp(i + usual / 2, end, kMaxSent);
       if (done.error == kTimeout) ++timeouts_[name];
     }
   }
@@ -240,40 +246,6 @@ class ApiTrial {
                       (clock_.now() - written) / kSecond),
           true});
     }
-  }
-
-  void report_calls() {
-    std::map<std::string, api::CallCount> counts = api::count_calls(history_);
-    std::vector<std::string> shares;
-    std::vector<std::string> failed;
-    bool has_read = false;
-    bool has_written = false;
-    for (const api::Call& call : setup_.api->calls) {
-      const api::CallCount& count = counts[call.name];
-      shares.push_back(fmt::format("{}{} {}/{}", shares.size() % 5 == 0 ? "\n      " : " ",
-                                   call.name, count.succeeded, count.sent));
-      (call.is_read ? has_read : has_written) |= count.succeeded > 0;
-      if (count.succeeded > 0) continue;
-      failed.push_back(fmt::format("{} never succeeded; the last answer was {}", call.name,
-                                   count.sent > 0 ? count.last_error : "none"));
-    }
-    rows_.add(local::Finding{
-        "api calls", has_read && has_written,
-        fmt::format("{} of {} succeeded:{}", shares.size() - failed.size(), shares.size(),
-                    fmt::join(shares, ",")),
-        death().empty()
-            ? R"(a read and a write must succeed; check "port", "base", "headers" and "failure")"
-            : "the trial has ended early; see 'api nodes'",
-        true});
-    if (!failed.empty() && death().empty()) {
-      rows_.add(local::Finding{
-          kApiArgumentsStep, false, fmt::format("{}", fmt::join(failed, "\n      ")),
-          R"(give such a call values in "arguments", or add it to "leave_out". An error such as )"
-          R"(500 may also be a bug, since the nodes have been restarted by now)",
-          false});
-    }
-    for (const api::UnusableCall& call : setup_.api->unusable)
-      rows_.add(local::Finding{"api unused", true, printable(call.name + ": " + call.why)});
   }
 
   void report_comparisons() {

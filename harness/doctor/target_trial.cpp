@@ -24,6 +24,7 @@
 #include "harness/registry/target_folders.hpp"
 #include "targets/engine/api/api_description.hpp"
 #include "targets/engine/early_death.hpp"
+#include "harness/store/secrets_file.hpp"
 
 namespace faultline::doctor {
 namespace {
@@ -68,6 +69,7 @@ class Trial {
     std::filesystem::create_directories(directory, ignored);
     require(parts_.environment->prepare(directory));
     parts_.environment->run(try_all(directory, tries_api));
+    SecretsFile().keep_in(directory);
     return std::move(findings_);
   }
 

@@ -8,6 +8,7 @@
 #include <nlohmann/json.hpp>
 #include <set>
 
+#include "harness/core/cluster_secrets.hpp"
 #include "harness/core/errors.hpp"
 #include "harness/core/tools/trimmed.hpp"
 #include "harness/core/tools/utf8.hpp"
@@ -108,12 +109,34 @@ void add_secrets_of_assignments(const fs::path& file, Secrets& secrets) {
 
 void add_secrets_of_target(const Json& part, Secrets& secrets) {
   if (!part.is_object()) return;
+  const Json token = part.value("token", Json());
+  if (token.is_string() && !token.get<std::string>().starts_with("{secret:") &&
+      (part.contains("openapi") || part.contains("proto") || part.contains("operations")))
+    secrets.add("token", token, std::string("the token in ") + folder::kTargetFile);
   for (const auto& [name, value] : part.items()) {
     add_secrets_of_target(value, secrets);
-    if (name != "environment" || !value.is_object()) continue;
-    for (const auto& [variable, text] : value.items()) {
-      if (text.is_string()) secrets.add_variable(variable, text, folder::kTargetFile);
+    if (!value.is_object()) continue;
+    const bool has_values = name == "environment" || name == "headers" || name == "login";
+    const Json flat = has_values ? value.flatten() : Json::object();
+    for (const auto& [place, text] : flat.items()) {
+      const bool is_literal = text.is_string() && !place.starts_with("/take/") &&
+                              text.get<std::string>().find("{secret:") == std::string::npos;
+      if (is_literal) secrets.add_variable(place.substr(place.rfind('/') + 1), text, folder::kTargetFile);
     }
+  }
+}
+
+// These are what a setup or a login has returned. Their file is removed, since a replay gets them
+// from its own cluster.
+void add_secrets_of_clusters(const fs::path& top, Secrets& secrets) {
+  for (const fs::path& file : paths_below(top)) {
+    if (file.filename() != kSecretsFile || !is_plain_file(file)) continue;
+    const auto all = nlohmann::json::parse(stack::read_whole_file(file), nullptr, false);
+    for (auto one = all.begin(); all.is_object() && one != all.end(); ++one) {
+      if (one->is_string()) secrets.add(*one, one.key(), "the cluster's " + secret_placeholder(*one));
+    }
+    const fs::path bundle = stack::kBundleFolder;
+    if (std::count(file.begin(), file.end(), bundle) == 0) fs::remove(file);
   }
 }
 
@@ -149,12 +172,13 @@ void add_secrets_of_run(const fs::path& run, Secrets& secrets) {
 }
 
 // Nodes of --env local have our own variables, and may print them.
-Secrets secrets_of(const std::set<fs::path>& runs) {
+Secrets secrets_of(const fs::path& top, const std::set<fs::path>& runs) {
   Secrets secrets;
   for (const fs::path& run : runs) {
     if (is_plain_file(run / kTestFile)) secrets.add_plan(stack::read_whole_file(run / kTestFile));
   }
   for (const fs::path& run : runs) add_secrets_of_run(run, secrets);
+  add_secrets_of_clusters(top, secrets);
   for (char** entry = environ; *entry != nullptr; ++entry) {
     const std::string variable = *entry;
     const std::size_t sign = variable.find('=');
@@ -275,7 +299,7 @@ Exported export_into(const std::vector<std::string>& paths, const fs::path& to, 
     unreadable.push_back(run.lexically_relative(to));
     return true;
   });
-  const Secrets secrets = keeps_secrets ? Secrets() : secrets_of(runs);
+  const Secrets secrets = keeps_secrets ? Secrets() : secrets_of(to, runs);
   for (const fs::path& run : runs) drop_what_archives_drop(run / stack::kBundleFolder);
   for (const fs::path& path : paths_below(to)) {
     if (fs::is_symlink(path)) fs::remove(path);

@@ -114,7 +114,9 @@ Result<std::unique_ptr<Target>> make_target(const ReadFolder& read, const TestPl
 
 std::vector<Ability> abilities_of(const TargetDescription& description) {
   std::vector<Ability> abilities;
-  for (const folder::Service& service : description.services) abilities.push_back(service.ability);
+  for (const folder::Service& service : description.services) {
+    if (!service.is_on_request) abilities.push_back(service.ability);
+  }
   return abilities;
 }
 
@@ -142,7 +144,7 @@ std::vector<std::string> promised_workloads(const ReadFolder& read, const Target
   std::vector<std::string> names;
   for (const folder::Service& service : read->description.services) {
     const Result<std::string> name = workload_of(read, service);
-    if (!name || std::ranges::count(names, *name) > 0) continue;
+    if (!name || service.is_on_request || std::ranges::count(names, *name) > 0) continue;
     if (names.empty() || promise_of(entry, *name) != kNoPromise) names.push_back(*name);
   }
   return names;

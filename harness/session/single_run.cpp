@@ -40,6 +40,7 @@
 #include "harness/store/journal_flusher.hpp"
 #include "harness/store/jsonl/jsonl.hpp"
 #include "harness/store/source.hpp"
+#include "harness/store/secrets_file.hpp"
 #include "targets/engine/folder/description.hpp"
 
 namespace faultline {
@@ -64,6 +65,7 @@ struct AssembledTest {
     adopted = std::move(other);
     plan = adopted.plan;
     schedule = adopted.given();
+    secrets = {};
     if (is_start) require<UsageError>(reassemble(plan, parts));
   }
 
@@ -72,6 +74,7 @@ struct AssembledTest {
   Parts parts;
   ScheduledTest adopted;
   StopPointWatch interruption;
+  SecretsFile secrets;
   std::string steps;  // for kStepsFile
   std::string survey;
 };
@@ -146,6 +149,7 @@ Tally record_run(const TestPlan& plan, const Schedule* schedule, const RunDirect
   }
   RunProgress progress(test.plan);
   const auto keep_what_there_is = [&] {
+    test.secrets.keep_in(run.path());
     require(journal.flush());
     if (!test.steps.empty()) require(run.write_text(kStepsFile, test.steps));
     if (test.plan.survey) require(run.write_text(kSurveyFile, test.survey));
@@ -156,6 +160,7 @@ Tally record_run(const TestPlan& plan, const Schedule* schedule, const RunDirect
   };
   try {
     const auto record = [&](const Op& op) {
+      test.secrets.keep_in(run.path());
       require(journal.append(op));
       progress.see(op);
       if (do_nodes_outlast) *may_halt = false;

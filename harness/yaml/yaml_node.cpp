@@ -14,7 +14,9 @@ namespace faultline {
 namespace {
 
 constexpr int kMaxYamlDepth = 64;
+// The limit of a tree grows with its text, so that in effect it only limits what aliases expand to.
 constexpr std::size_t kMaxTreeBytes = 32U << 20U;
+constexpr std::size_t kTreeBytesPerByte = 24;
 
 std::string string_of(const yaml_char_t* text) {
   return text == nullptr ? "" : reinterpret_cast<const char*>(text);
@@ -23,7 +25,7 @@ std::string string_of(const yaml_char_t* text) {
 // After the first problem, every function returns at once with a value that nobody uses.
 class TreeBuilder {
  public:
-  TreeBuilder(const std::string& text, const YamlOptions& options) : options_(options) {
+  TreeBuilder(const std::string& text, const YamlOptions& options) : options_(options), max_bytes_(std::max(kMaxTreeBytes, kTreeBytesPerByte * text.size())) {
     yaml_parser_initialize(&parser_);
     yaml_parser_set_input_string(&parser_, reinterpret_cast<const yaml_char_t*>(text.data()),
                                  text.size());
@@ -77,7 +79,7 @@ class TreeBuilder {
     bytes_ += sizeof node + node.key.size() + node.text.size();
     const std::size_t line = event_.start_mark.line + 1;
     if (depth > kMaxYamlDepth) fail(line, "lists and maps are nested too deeply");
-    if (bytes_ > kMaxTreeBytes) fail(line, "there are too many values, with aliases expanded");
+    if (bytes_ > max_bytes_) fail(line, "there are too many values, with aliases expanded");
     for (const YamlNode& child : node.children) count_copy(child, depth + 1);
   }
 
@@ -162,6 +164,7 @@ class TreeBuilder {
   }
 
   const YamlOptions& options_;
+  const std::size_t max_bytes_;
   yaml_parser_t parser_{};
   yaml_event_t event_{};
   std::map<std::string, YamlNode> anchors_;

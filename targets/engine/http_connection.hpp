@@ -2,8 +2,7 @@
 //
 // It says exactly how a request ended, for on that hangs whether an op failed or is unknown. An
 // answer that comes after its time cannot be taken for the answer to a later request: whatever is
-// not answered in full closes the connection. It is closed by a reset, so that the kernel does not
-// go on for minutes to deliver what a node that is cut off did not get.
+// not answered in full closes the connection.
 //
 // One request at a time. On the event loop; refers to the power, which must outlive it.
 #pragma once
@@ -14,7 +13,7 @@
 #include <utility>
 #include <vector>
 
-#include "harness/core/environment.hpp"
+#include "harness/api/node_link.hpp"
 
 namespace faultline {
 
@@ -37,6 +36,7 @@ struct HttpAnswer {
   std::string body;         // if answered
   std::string location;     // where it sends us, if it does
   std::string reason = {};  // if not answered, in the system's words: "Connection refused"
+  std::vector<std::pair<std::string, std::string>> headers = {};  // with names in lower case
 };
 
 struct HttpTimeouts {
@@ -46,7 +46,7 @@ struct HttpTimeouts {
 
 class HttpConnection {
  public:
-  HttpConnection(LaunchingPower& launching, NodeId node, std::uint16_t port);
+  HttpConnection(LaunchingPower& launching, NodeId node, std::uint16_t port, api::Tls tls = {});
   HttpConnection(HttpConnection&&) = delete;
   ~HttpConnection();
 
@@ -58,13 +58,12 @@ class HttpConnection {
   friend class HttpStream;
   struct Link;
 
-  Task<std::string> connect(Duration timeout);  // empty, or why it is not
+  // Returns why there is no connection, or an empty text.
+  Task<std::string> connect(HttpTimeouts timeouts, api::NodeLink::Deadline deadline);
 
   LaunchingPower& launching_;
-  const NodeId node_;
-  const std::uint16_t port_;
-  int receive_buffer_bytes_ = 0;  // 0: as large as the system likes
-  std::unique_ptr<Link> link_;    // null: not connected
+  api::NodeLink::Destination destination_;
+  std::unique_ptr<Link> link_;  // null: not connected
 };
 
 // HttpStream: an answer that goes on, such as that of a watch, read bit by bit. As above.

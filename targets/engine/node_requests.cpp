@@ -15,7 +15,7 @@ Task<HttpAnswer> NodeRequests::ask(NodePort& server, HttpRequest request, Time d
     auto& connection = connections_[server];
     if (!connection) {
       connection = std::make_unique<HttpConnection>(*environment_.powers().launching, server.node,
-                                                    server.port);
+                                                    server.port, server.has_tls ? api::Tls(tls_) : std::nullopt);
     }
     answer = co_await connection->ask(request, timeouts);
     if (!follows(answer) || !follow(answer.location, server, request)) break;
@@ -25,16 +25,16 @@ Task<HttpAnswer> NodeRequests::ask(NodePort& server, HttpRequest request, Time d
 
 // Returns false unless the location is at a node, as "http://10.99.0.2:7000/kv/7" or "/kv/7" is.
 bool NodeRequests::follow(std::string_view location, NodePort& server, HttpRequest& request) const {
-  constexpr std::string_view kScheme = "http://";
   if (location.starts_with('/') && !location.starts_with("//")) {
     request.path = location;
     return true;
   }
-  if (!location.starts_with(kScheme)) return false;
-  location.remove_prefix(kScheme.size());
+  const bool has_tls = location.starts_with("https://");
+  if (!has_tls && !location.starts_with("http://")) return false;
+  location.remove_prefix(location.find("//") + 2);
   const std::string_view authority = location.substr(0, location.find('/'));
   const std::size_t colon = std::min(authority.find(':'), authority.size());
-  std::uint16_t port = 80;
+  std::uint16_t port = has_tls ? 443 : 80;
   const char* const end = authority.data() + authority.size();
   if (colon < authority.size() &&
       std::from_chars(authority.data() + colon + 1, end, port).ptr != end) {
@@ -42,7 +42,7 @@ bool NodeRequests::follow(std::string_view location, NodePort& server, HttpReque
   }
   for (NodeId node = 0; node < environment_.size(); ++node) {
     if (environment_.powers().launching->address(node) != authority.substr(0, colon)) continue;
-    server = {node, port};
+    server = {node, port, has_tls};
     location.remove_prefix(authority.size());
     request.path = location.empty() ? "/" : location;
     return true;

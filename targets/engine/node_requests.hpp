@@ -13,14 +13,16 @@ namespace faultline {
 struct NodePort {
   NodeId node;
   std::uint16_t port;
+  bool has_tls = false;
   friend auto operator<=>(const NodePort&, const NodePort&) = default;
 };
 
 class NodeRequests {
  public:
   // The environment must outlive it.
-  explicit NodeRequests(Environment& environment, Duration connect_timeout = HttpTimeouts().connect)
-      : environment_(environment), connect_timeout_(connect_timeout) {}
+  NodeRequests(Environment& environment, api::TlsFiles tls,
+               Duration connect_timeout = HttpTimeouts().connect)
+      : environment_(environment), tls_(std::move(tls)), connect_timeout_(connect_timeout) {}
 
   // `follows` says which answers are redirects. `server` becomes the one that was asked last. The
   // references must outlive the task.
@@ -31,6 +33,7 @@ class NodeRequests {
   bool follow(std::string_view location, NodePort& server, HttpRequest& request) const;
 
   Environment& environment_;
+  const api::TlsFiles tls_;
   const Duration connect_timeout_;
   std::map<NodePort, std::unique_ptr<HttpConnection>> connections_;
 };

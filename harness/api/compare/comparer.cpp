@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "harness/api/draw/lifetimes.hpp"
 #include "harness/api/names.hpp"
 #include "harness/core/failing_call.hpp"
 #include "harness/core/node_numbering.hpp"
@@ -76,6 +77,8 @@ void Comparer::see_reply(NodeId node, const Request& request, const Reply& reply
     versions_.learn(call.name, reply.body);
   if (call.is_read) return choice_.see(request);
   errors_.see(request, reply, was_healed);
+  has_unknown_lifetime_ |=
+      reply.type() != OpType::fail && may_expire(*setup_.api, call, request.arguments);
   if (reply.kind == Reply::Kind::silent && was_healed && !call.may_wait)
     silent_[call.name] = {node, request};
 }
@@ -124,6 +127,7 @@ Task<Op> Comparer::compare(Op op) {
     noise_.emplace(setup_.api->noise, names_and_addresses(environment_));
     readings_.emplace(*setup_.api, connections_, clock_, *noise_, versions_, effects_);
   }
+  if (has_unknown_lifetime_) readings_->distrust_lifetimes();
   outcome_ = {};
   occasion_ = "nodes";
   const std::string occasion = occasion_of(op);
@@ -170,6 +174,7 @@ Task<std::string> Comparer::carry_out(std::string occasion) {
     if (!is_spoiled() && health_.is_whole) co_await retry_silent_calls();
   }
   if (is_over() || occasion == "nodes") co_return "";
+  if (!can_log_in_) co_return "the login no longer succeeds; a call may have changed the account";
   if (!health_.is_whole) co_return "a node is not ready";
   if (read_ != begun_) co_return "no write has succeeded since one with an unknown outcome";
   occasion_ = occasion;
@@ -183,15 +188,27 @@ Task<std::string> Comparer::carry_out(std::string occasion) {
 // A late write cannot make nodes differ for long. But their answers are kept for later comparisons
 // only if there can be no such write.
 Task<> Comparer::read_at_rest() {
-  if (read_.changes != begun_.changes) {
+  const bool is_new = read_.changes != begun_.changes;
+  if (is_new) {
     co_await await_quiet();
     readings_->begin(choice_.choose(memory_, answers_));
     has_restarted_ = false;
   }
   co_await read(health_.nodes, read_.faults != begun_.faults || has_restarted_);
-  const bool is_final = health_.is_whole && !quiet_.needs_barrier() && !is_spoiled();
+  if (is_new && connections_.has_logged_in()) co_await read_after_login();
+  const bool is_final = health_.is_whole && can_log_in_ && !quiet_.needs_barrier() && !is_spoiled();
   if (is_final) quiet_.see_wait();
   if (is_final || read_.changes == begun_.changes) read_ = begun_;
+}
+
+// After a fault we may have to log in again, which can change a list of sessions or a last login.
+// What changes now, without a fault, is afterwards compared only between nodes.
+Task<> Comparer::read_after_login() {
+  co_await sleep_until(clock_, clock_.now() + kSecond);  // Such a time may count whole seconds.
+  const Reply reply = co_await connections_.log_in(health_.nodes.front(), setup_.recovery_bound);
+  can_log_in_ = reply.kind == Reply::Kind::done;
+  co_await sleep_until(clock_, clock_.now() + setup_.api->settle);
+  if (can_log_in_ && !is_spoiled()) co_await read(health_.nodes, false);
 }
 
 Task<> Comparer::read(std::vector<NodeId> nodes, bool follows_fault) {

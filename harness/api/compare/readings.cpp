@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "harness/api/draw/arguments.hpp"
 #include "harness/api/draw/lifetimes.hpp"
+#include "harness/api/draw/unused_arguments.hpp"
 #include "harness/api/names.hpp"
 #include "harness/core/node_numbering.hpp"
 
@@ -52,7 +52,8 @@ Readings::Readings(const TestedApi& api, Connections& connections, Clock& clock,
       clock_(clock),
       noise_(noise),
       versions_(versions),
-      effects_(effects) {
+      effects_(effects),
+      knows_lifetimes_(api.knows_lifetimes) {
   constexpr std::size_t kMaxUnused = 4;
   for (const Call& call : api.calls) {
     if (!call.is_read || call.may_wait || unused_.size() == kMaxUnused) continue;
@@ -92,7 +93,7 @@ bool Readings::is_asked(const Setup& setup, const Call& call, NodeId node) const
 
 Task<Readings::Seen> Readings::send(const Setup& setup, const Request& read, NodeId node) {
   Seen seen;
-  seen.reply = co_await connections_.send(node, *read.call, read.arguments, setup.timeout);
+  seen.reply = co_await connections_.read_to_end(node, *read.call, read.arguments, setup.timeout);
   seen.node = seen.reply.redirected_to.value_or(node);
   seen.time = clock_.now();
   seen.origin = versions_.origin();
@@ -259,9 +260,11 @@ void Readings::decide_unanswered(const Setup& setup, Reading& reading, Duration 
                                [kind](const auto& one) { return one.second.reply.kind == kind; });
   };
   const bool was_answered = reading.earlier && !expiring_.contains(reading.read.call->name);
-  const bool matters = was_answered || are_all(Reply::Kind::silent);
-  const Duration patience = matters                         ? kPatienceWithErrors * setup.patience
-                            : are_all(Reply::Kind::unknown) ? 0
+  const bool hangs = are_all(Reply::Kind::silent);
+  // A stream may go on for ever by design.
+  const bool matters = was_answered || (hangs && !reading.read.call->returns_stream);
+  const Duration patience = matters                                  ? kPatienceWithErrors * setup.patience
+                            : hangs || are_all(Reply::Kind::unknown) ? 0
                                                             : setup.patience;
   reading.is_open = waited < patience;
   if (reading.is_open || !matters || reading.latest.empty()) return;
@@ -280,7 +283,7 @@ void Readings::accept(Reading& reading, Outcome& outcome) {
   reading.is_open = false;
   // A mixed cluster may lack fields, so the last version is compared with an answer from before.
   if (!reading.earlier || !all.front()->origin.is_mixed()) reading.earlier = *all.front();
-  if (!api_.knows_lifetimes && !covers_field(api_.noise.data, call + " ") &&
+  if (!knows_lifetimes_ && !covers_field(api_.noise.data, call + " ") &&
       shows_lifetime(all.front()->reply.body))
     expiring_.insert(call);
 }

@@ -47,6 +47,8 @@ class Readings {
   // Adds what it finds to `outcome`. The references must outlive the task.
   Task<> compare(const Setup& setup, Outcome& outcome);
   bool is_served() const { return !serving_.empty(); }  // in the latest comparison
+  // From now on, anything that shows a lifetime may expire at any moment.
+  void distrust_lifetimes() { knows_lifetimes_ = false; }
   // The answers of these calls are compared only between nodes, since their things may expire.
   const std::set<std::string>& expiring() const { return expiring_; }
 
@@ -95,6 +97,7 @@ class Readings {
   Noise& noise_;
   Versions& versions_;
   Effects& effects_;
+  bool knows_lifetimes_;
   std::vector<Request> unused_;  // These ask for things that were never written.
   std::vector<Reading> readings_;
   std::set<NodeId> serving_;           // These have answered in this comparison.

@@ -1,8 +1,6 @@
 // Draws the arguments of a call from small pools of values, and from earlier calls. Pure functions.
 #pragma once
 
-#include <optional>
-
 #include "harness/api/draw/memory.hpp"
 #include "harness/api/tested_api.hpp"
 #include "harness/core/rng.hpp"
@@ -17,10 +15,6 @@ enum class Payloads : std::uint8_t { small, large };
 Json draw_arguments(const TestedApi& api, const Call& call, const Memory& memory, Rng& rng,
                     Optionals optionals, std::int64_t number = 0,
                     Payloads payloads = Payloads::small);
-
-// Returns arguments that name something that no drawn call ever names. Returns nullopt if the call
-// requires no name.
-std::optional<Json> unused_arguments(const TestedApi& api, const Call& call);
 
 // Returns whether drawn arguments always have this field, such as "put /body/ttl", if they have the
 // one above it.

@@ -13,9 +13,11 @@ namespace {
 
 // One deletion undoes several other calls, so with equal odds the state would stay nearly empty.
 std::uint32_t usual_weight(const Call& call) {
-  const auto deletes = [](const std::string& word) { return word == "delete" || word == "remove"; };
-  return call.weight *
-         (std::ranges::any_of(words_in(call.route.method + " " + call.name), deletes) ? 1 : 2);
+  return call.weight * (is_deletion(call) ? 1 : 2);
+}
+
+bool is_silent_status(const std::string& status) {
+  return status == "timeout" || status == "connection-lost";
 }
 
 }  // namespace
@@ -88,7 +90,7 @@ Op CallMix::draw_at(Time now, Rng& rng) const {
   for (int tries = 1;; ++tries) {
     const Call& call = is_same ? *same : choose(false, rng);
     CallOp rival = *CallOp::of(draw(call, rng));
-    if (subject.aim(call, rival.arguments, rng) || tries == kMaxTries)
+    if (subject.aim(*api_, call, rival.arguments, rng) || tries == kMaxTries)
       return invocation(kApiCall, rival.value());
   }
 }
@@ -108,13 +110,18 @@ void CallMix::see(const Op& event) {
   if (event.type == OpType::invoke) {
     ++invoked_;
     if (event.f == kApiCall) latest_write_ = event;
+    drawn_[event.process] = CallOp::of(event).value_or(CallOp()).arguments;
     return;
   }
+  const auto drawn = drawn_.extract(event.process);
   const std::optional<CallOp> done = CallOp::of(event);
   const Call* const call = done ? api_->find(done->name) : nullptr;
   if (call == nullptr || (event.type == OpType::fail && event.error != kRefusedCall)) return;
   const bool is_ok = event.type == OpType::ok;
-  if (is_ok) memory_.add(*call, *done);
+  const Json& arguments = drawn ? drawn.mapped() : done->arguments;
+  // Many services refuse arguments with an error such as 500, but silence says nothing about them.
+  if (!is_silent_status(done->status)) memory_.see_outcome(*call, *done, arguments, is_ok);
+  if (is_ok) memory_.add(*call, *done, arguments);
   Odds& odds = odds_[static_cast<std::size_t>(call - api_->calls.data())];
   odds.misses = is_ok ? 0 : odds.misses + 1;
   if (is_ok && odds.weight == 0) odds.weight = usual_weight(*call);

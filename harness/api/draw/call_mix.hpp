@@ -2,6 +2,7 @@
 // do not keep every run's state small, and one broken call does not end every run.
 #pragma once
 
+#include <map>
 #include <memory>
 #include <optional>
 #include <vector>
@@ -51,6 +52,7 @@ class CallMix {
   Memory memory_;
   Payloads payloads_ = Payloads::small;
   std::optional<Op> latest_write_;  // its invocation
+  std::map<Process, Json> drawn_;   // the arguments of the open calls, with their references
   std::int64_t invoked_ = 0;
   std::int64_t weight_of_writes_ = 0;
   std::int64_t successes_ = 0;  // of all writes

@@ -4,6 +4,7 @@
 #include <set>
 
 #include "harness/api/draw/arguments.hpp"
+#include "harness/api/draw/unused_arguments.hpp"
 #include "harness/api/names.hpp"
 #include "harness/core/api_driver.hpp"
 
@@ -34,7 +35,7 @@ std::vector<Op> LatestWrites::choose_reads(const Memory& memory, Rng& rng) {
       Json arguments = draw_arguments(api_, call, memory, rng, Optionals::none);
       // A read that names nothing, such as a list of all things, may show any write.
       const bool names_nothing = !unused_arguments(api_, call);
-      if ((write.subject.aim(call, arguments, rng) || names_nothing) &&
+      if ((write.subject.aim(api_, call, arguments, rng) || names_nothing) &&
           seen.insert(call.name + json_text(arguments)).second)
         reads.push_back(invocation(f::kRead, CallOp{call.name, arguments, kUnusedLabel}.value()));
     }

@@ -1,5 +1,6 @@
 #include "harness/api/draw/subject.hpp"
 
+#include "harness/api/draw/allowed_values.hpp"
 #include "harness/api/draw/memory.hpp"
 #include "harness/api/names.hpp"
 
@@ -25,7 +26,7 @@ void Subject::add(const std::string& parent, const std::string& name, const Json
   }
 }
 
-bool Subject::aim(const Call& other, Json& arguments, Rng& rng) const {
+bool Subject::aim(const TestedApi& api, const Call& other, Json& arguments, Rng& rng) const {
   const Json drawn = arguments;
   bool is_aimed = false;
   for_each_leaf(drawn, [&](const Leaf& leaf, const Json& old) {
@@ -34,7 +35,7 @@ bool Subject::aim(const Call& other, Json& arguments, Rng& rng) const {
       if (found == values_.end()) continue;
       const Json& value = found->second;
       const bool fits = old.is_string() == value.is_string() || bare_text(value).starts_with("${");
-      if (old.is_boolean() || !fits) continue;
+      if (old.is_boolean() || !fits || !allows_at(api, other, leaf.path, value)) continue;
       if (!other.is_read && leaf.pointer.starts_with("/body") && rng.chance(1, 2)) return;
       arguments[Json::json_pointer(leaf.pointer)] = value;
       is_aimed = true;

@@ -5,8 +5,8 @@
 #include <map>
 #include <string>
 
-#include "harness/api/api.hpp"
 #include "harness/api/call_op.hpp"
+#include "harness/api/tested_api.hpp"
 #include "harness/core/rng.hpp"
 
 namespace faultline::api {
@@ -21,7 +21,7 @@ class Subject {
   // Replaces those arguments of another call that name such things, and returns whether there were
   // any. A field in the body of a write may be data as well as a name, so it is replaced only in
   // half of the cases.
-  bool aim(const Call& other, Json& arguments, Rng& rng) const;
+  bool aim(const TestedApi& api, const Call& other, Json& arguments, Rng& rng) const;
 
  private:
   void add(const std::string& parent, const std::string& name, const Json& value);

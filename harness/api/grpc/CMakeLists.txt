@@ -7,6 +7,6 @@ faultline_library(faultline_grpc COLD SOURCES
   proto_files.cpp
   proto_json.cpp
   proto_reader.cpp
-  LINK faultline_inflated faultline_core faultline_json faultline_libprotobuf
+  LINK faultline_node_link faultline_core faultline_json faultline_proto
        ${FAULTLINE_NGHTTP2_LIBRARY})
 target_include_directories(faultline_grpc SYSTEM PRIVATE ${FAULTLINE_NGHTTP2_INCLUDE_DIR})

@@ -94,17 +94,21 @@ struct GrpcSession::Callbacks {
   }
 };
 
-std::optional<std::string_view> GrpcSession::Answer::message() const {
-  if (data.size() < kGrpcPrefixBytes) return std::nullopt;
-  const std::string_view rest = std::string_view(data).substr(kGrpcPrefixBytes);
-  return data.starts_with(grpc_prefix(rest.size())) ? std::optional(rest) : std::nullopt;
-}
-
-std::optional<std::string> GrpcSession::Answer::unpacked_message() const {
-  if (!data.starts_with('\1')) return std::optional<std::string>(message());
-  const Answer plain{.data = '\0' + data.substr(1)};
-  const std::optional<std::string_view> packed = plain.message();
-  return packed ? inflated(*packed, kMaxGrpcAnswerBytes) : std::nullopt;
+std::optional<std::vector<std::string>> GrpcSession::Answer::messages() const {
+  std::vector<std::string> all;
+  std::size_t room = kMaxGrpcAnswerBytes;
+  for (std::string_view rest = data; !rest.empty();) {
+    if (rest.size() < kGrpcPrefixBytes || (rest[0] != '\0' && rest[0] != '\1')) return std::nullopt;
+    std::size_t size = 0;
+    for (const unsigned char byte : rest.substr(1, kGrpcPrefixBytes - 1)) size = size << 8U | byte;
+    const std::string_view sent = rest.substr(kGrpcPrefixBytes, size);
+    std::optional<std::string> message = rest[0] == '\0' ? std::string(sent) : inflated(sent, room);
+    if (sent.size() < size || !message) return std::nullopt;
+    room -= std::min(room, message->size());
+    all.push_back(std::move(*message));
+    rest.remove_prefix(kGrpcPrefixBytes + size);
+  }
+  return all;
 }
 
 GrpcSession::GrpcSession() {

@@ -1,4 +1,4 @@
-// GrpcSession: the client's side of one HTTP/2 connection, with one unary call at a time. It only
+// GrpcSession: the client's side of one HTTP/2 connection, with one call at a time. It only
 // produces and consumes bytes, with libnghttp2; the caller has the socket. One thread.
 #pragma once
 
@@ -22,10 +22,9 @@ class GrpcSession {
     std::string error = {};       // grpc-message, decoded
     std::string data = {};
 
-    // Returns nullopt unless `data` is exactly one message without compression.
-    std::optional<std::string_view> message() const;
-    // Returns that message, or one that was compressed with gzip or deflate.
-    std::optional<std::string> unpacked_message() const;
+    // Returns the messages in `data`, which may be compressed with gzip or deflate. Returns nullopt
+    // if one of them cannot be read.
+    std::optional<std::vector<std::string>> messages() const;
   };
 
   GrpcSession();

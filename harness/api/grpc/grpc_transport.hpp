@@ -1,4 +1,4 @@
-// Sends unary gRPC calls to a port of one node, over HTTP/2 without TLS. On the run's event loop.
+// Sends gRPC calls with one request to a port of one node. On the run's event loop.
 //
 // The connection is kept between calls. A call without a whole answer resets it, so that the kernel
 // does not deliver the request minutes later.
@@ -13,8 +13,8 @@
 #include <vector>
 
 #include "harness/api/grpc/proto_json.hpp"
+#include "harness/api/node_link.hpp"
 #include "harness/api/transport.hpp"
-#include "harness/core/environment.hpp"
 
 namespace faultline::api {
 
@@ -27,7 +27,7 @@ inline constexpr std::array<std::string_view, 17> kGrpcStatuses{
 
 bool is_grpc_status(std::string_view name);
 
-using GrpcHeaders = std::vector<std::pair<std::string, std::string>>;
+using GrpcHeaders = Headers;
 
 // The status of a reply is one of kGrpcStatuses if the node has sent that. The others are:
 //
@@ -36,13 +36,13 @@ using GrpcHeaders = std::vector<std::pair<std::string, std::string>>;
 //   "malformed-answer"              unknown    The node says OK, but its message cannot be decoded.
 //   "timeout", "connection-lost"    silent
 //
-// Unless the status is OK, the body is a text that says why.
+// Unless the status is OK, the body is a text that says why. The body of a stream is a list.
 class GrpcConnection {
  public:
   // `launching` must outlive the connection.
   GrpcConnection(LaunchingPower& launching, NodeId node, std::uint16_t port,
                  std::shared_ptr<const ProtoFiles> files, BytesAs bytes_as,
-                 Duration connect_timeout = 500 * kMillisecond);
+                 Duration connect_timeout = 500 * kMillisecond, Tls tls = {});
   GrpcConnection(GrpcConnection&&) = delete;
   ~GrpcConnection();
 
@@ -54,11 +54,8 @@ class GrpcConnection {
  private:
   struct Link;
 
-  Task<std::string> connect(Duration timeout);  // Returns the reason if it fails.
-
   LaunchingPower& launching_;
-  const NodeId node_;
-  const std::uint16_t port_;
+  const NodeLink::Destination destination_;
   const std::shared_ptr<const ProtoFiles> files_;
   const BytesAs bytes_as_;
   const Duration connect_timeout_;
@@ -69,6 +66,6 @@ class GrpcConnection {
 std::unique_ptr<Transport> make_grpc_transport(LaunchingPower& launching, NodeId node,
                                                std::uint16_t port,
                                                std::shared_ptr<const ProtoFiles> files,
-                                               GrpcHeaders headers);
+                                               GrpcHeaders headers, Tls tls = {});
 
 }  // namespace faultline::api

@@ -4,83 +4,32 @@
 #include <fmt/ranges.h>
 #include <google/protobuf/any.pb.h>
 #include <google/protobuf/api.pb.h>
-#include <google/protobuf/compiler/parser.h>
 #include <google/protobuf/descriptor.pb.h>
 #include <google/protobuf/duration.pb.h>
 #include <google/protobuf/empty.pb.h>
 #include <google/protobuf/field_mask.pb.h>
-#include <google/protobuf/io/tokenizer.h>
-#include <google/protobuf/io/zero_copy_stream_impl_lite.h>
 #include <google/protobuf/struct.pb.h>
 #include <google/protobuf/timestamp.pb.h>
 #include <google/protobuf/wrappers.pb.h>
 
 #include <algorithm>
-#include <fstream>
 #include <optional>
 #include <set>
 
 #include "harness/api/api.hpp"
 #include "harness/core/tools/utf8.hpp"
-
-// Version 22 of libprotobuf changed how it reports errors, and how it logs.
-#if GOOGLE_PROTOBUF_VERSION >= 4022000
-#include <absl/log/globals.h>
-#define FAULTLINE_ON_PROTO_ERROR RecordError
-#else
-#define FAULTLINE_ON_PROTO_ERROR AddError
-#endif
+#include "harness/proto/parsed_proto.hpp"
+#include "harness/proto/proto_text.hpp"
 
 namespace faultline::api {
 namespace {
 
 namespace fs = std::filesystem;
 
-constexpr int kMaxProtoNesting = 30;
-constexpr int kMaxProtoTokens = 500'000;  // in all files
-constexpr std::size_t kMaxProtoNameBytes = 200;
 constexpr std::size_t kMaxImports = 5'000;  // in all files
 constexpr std::size_t kMaxImportDepth = 100;
 constexpr int kMaxMessageTypes = 5'000;  // libprotobuf recurses along a chain of them.
 constexpr int kMaxFoldersAbove = 5;
-
-#if GOOGLE_PROTOBUF_VERSION >= 4022000
-using ProtoText = absl::string_view;
-void silence_protobuf() {
-  absl::SetMinLogLevel(absl::LogSeverityAtLeast::kFatal);
-}
-#else
-using ProtoText = const std::string&;
-void silence_protobuf() {
-  static const proto::LogSilencer silencer;
-}
-#endif
-
-// Keeps the first error of a file. libprotobuf counts lines from 0.
-struct FirstProtoError : proto::io::ErrorCollector, proto::DescriptorPool::ErrorCollector {
-  void add(int line, std::string_view why) {
-    if (why.ends_with('.')) why.remove_suffix(1);
-    if (!text.empty()) return;
-    text = fmt::format("{}:{}: {}", file, std::max(line, 0) + 1, printable(why.substr(0, 500)));
-  }
-  void FAULTLINE_ON_PROTO_ERROR(int line, int /*column*/, ProtoText why) override {
-    add(line, why);
-  }
-  void FAULTLINE_ON_PROTO_ERROR(ProtoText /*file*/, ProtoText /*name*/, const proto::Message* part,
-                                ErrorLocation where, ProtoText why) override {
-    add(line_of(part, where), why);
-  }
-  int line_of(const proto::Message* part, ErrorLocation where = NAME) const {
-    int line = 0;
-    int column = 0;
-    if (!lines.Find(part, where, &line, &column)) lines.Find(part, NAME, &line, &column);
-    return line;
-  }
-
-  std::string file;
-  proto::compiler::SourceLocationTable lines;
-  std::string text;
-};
 
 // Naming the types makes the linker take their files from the static library.
 const proto::FileDescriptor* built_in_file(const std::string& name) {
@@ -94,15 +43,60 @@ const proto::FileDescriptor* built_in_file(const std::string& name) {
   return proto::DescriptorPool::generated_pool()->FindFileByName(name);
 }
 
-// Recognises `idempotency_level = NO_SIDE_EFFECTS`, `(google.api.http).get = "/a"` and
-// `(google.api.http) = {get: "/a"}`. The parser puts a blank between the tokens of the last.
-bool says_read_only(const proto::UninterpretedOption& option) {
-  const std::string& name = option.name(0).name_part();
-  if (name == "idempotency_level") return option.identifier_value() == "NO_SIDE_EFFECTS";
-  if (!name.ends_with("api.http")) return false;
-  if (option.name_size() > 1) return option.name(1).name_part() == "get";
-  const std::string rule = " " + option.aggregate_value();
-  return rule.find(" get :") < rule.find(" additional_bindings ");
+// Returns the options as one text, in which all tokens are separated by blanks.
+template <class Part>
+std::string text_of_options(const Part& part) {
+  std::string text;
+  for (const proto::UninterpretedOption& option : part.options().uninterpreted_option()) {
+    for (const auto& word : option.name()) text += " " + word.name_part();
+    text += " : " + option.identifier_value() + option.aggregate_value();
+    if (option.has_string_value()) text += '"' + option.string_value() + '"';
+  }
+  return text;
+}
+
+using OptionTexts = std::map<std::string, std::string, std::less<>>;
+
+void note_options(const std::string& scope,
+                  const proto::RepeatedPtrField<proto::DescriptorProto>& messages,
+                  OptionTexts& texts) {
+  for (const proto::DescriptorProto& message : messages) {
+    const std::string inner = scope + message.name() + ".";
+    for (const auto& field : message.field()) {
+      if (field.has_options()) texts[inner + field.name()] = text_of_options(field);
+    }
+    note_options(inner, message.nested_type(), texts);
+  }
+}
+
+// The path of a field is like [4, 0, 3, 1, 2, 5]: a message, one nested in it, and its sixth field.
+void note_comments(const std::string& scope, const proto::FileDescriptorProto& file,
+                   OptionTexts& texts) {
+  using Message = proto::DescriptorProto;
+  for (const auto& place : file.source_code_info().location()) {
+    const std::string comment = place.leading_comments() + place.trailing_comments();
+    const auto& path = place.path();
+    if (comment.empty() || path.size() < 4 || path[0] != file.kMessageTypeFieldNumber) continue;
+    const Message* message = &file.message_type(path[1]);
+    std::string name = scope + message->name();
+    int step = 2;
+    for (; step + 2 < path.size() && path[step] == Message::kNestedTypeFieldNumber; step += 2) {
+      message = &message->nested_type(path[step + 1]);
+      name += "." + message->name();
+    }
+    if (step + 2 == path.size() && path[step] == Message::kFieldFieldNumber)
+      texts["//" + name + "." + message->field(path[step + 1]).name()] = comment;
+  }
+}
+
+void note_options(const proto::FileDescriptorProto& file, OptionTexts& texts) {
+  const std::string scope = file.package().empty() ? "" : file.package() + ".";
+  note_comments(scope, file, texts);
+  note_options(scope, file.message_type(), texts);
+  for (const auto& service : file.service()) {
+    for (const auto& method : service.method())
+      texts[scope + service.name() + "." + method.name()] = text_of_options(method);
+  }
 }
 
 // Keeps only the options that decide the encoding, so that the others need no definition.
@@ -143,13 +137,7 @@ void strip_file(proto::FileDescriptorProto& file) {
   strip_scope(file, *file.mutable_message_type());
   for (auto& service : *file.mutable_service()) {
     service.clear_options();
-    for (auto& method : *service.mutable_method()) {
-      const auto& options = method.options().uninterpreted_option();
-      const bool is_read = std::any_of(options.begin(), options.end(), says_read_only);
-      method.clear_options();
-      if (!is_read) continue;
-      method.mutable_options()->set_idempotency_level(proto::MethodOptions::NO_SIDE_EFFECTS);
-    }
+    for (auto& method : *service.mutable_method()) method.clear_options();
   }
 }
 
@@ -161,122 +149,65 @@ std::string name_in_pool(const fs::path& path) {
 
 class ProtoLoader {
  public:
-  ProtoLoader(proto::DescriptorPool& pool, const std::vector<fs::path>& files,
+  ProtoLoader(proto::DescriptorPool& pool, OptionTexts& options, const std::vector<fs::path>& files,
               const std::vector<fs::path>& imports)
-      : pool_(pool), imports_(imports) {
+      : pool_(pool), options_(options), imports_(imports) {
     for (const fs::path& file : files) homes_.insert(file.parent_path());
   }
 
   Result<const proto::FileDescriptor*> load(const fs::path& path) {
     const std::string name = name_in_pool(path);
     if (const auto* loaded = pool_.FindFileByName(name)) return loaded;
-    const Result<std::string> text = read(path);
+    const Result<std::string> text = read_proto_text(path, kMaxDescriptionBytes, bytes_);
     if (!text) return text.error();
-    FirstProtoError error;
-    error.file = path.string();
-    proto::FileDescriptorProto file;
-    check_limits(*text, error);
-    if (error.text.empty()) parse(*text, file, error);
-    count_types(file.message_type(), error);
-    if (!error.text.empty()) return Error{error.text};
-    file.set_name(name);
-    strip_file(file);
+    bytes_ += text->size();
+    ParsedProto parsed(*text, path.string(), tokens_);
+    tokens_ += parsed.tokens();
+    count_types(parsed.file.message_type(), parsed);
+    if (!parsed.error().empty()) return Error{parsed.error()};
+    parsed.file.set_name(name);
+    note_options(parsed.file, options_);
+    strip_file(parsed.file);
     open_.insert(name);
-    const std::vector<std::string> missing = load_imports(path, file, error);
+    const Result<std::vector<std::string>> missing = load_imports(path, parsed);
     open_.erase(name);
-    if (!error.text.empty()) return Error{error.text};
-    if (const auto* built = pool_.BuildFileCollectingErrors(file, &error)) return built;
-    if (missing.empty()) return Error{error.text};
+    if (!missing) return missing.error();
+    if (const auto* built = parsed.build_in(pool_)) return built;
+    if (missing->empty()) return Error{parsed.error()};
     return Error{fmt::format("{}; these imports were not found: {}; name their folder in 'imports'",
-                             error.text, fmt::join(missing, ", "))};
+                             parsed.error(), fmt::join(*missing, ", "))};
   }
 
  private:
-  Result<std::string> read(const fs::path& path) {
-    std::error_code error;
-    const std::uintmax_t size = fs::file_size(path, error);  // It fails unless the file is regular.
-    if (error) return Error{fmt::format("{}: {}", path.string(), error.message())};
-    bytes_ += size;
-    if (bytes_ > kMaxDescriptionBytes) {
-      return Error{fmt::format("{}: the .proto files have more than {} MiB", path.string(),
-                               kMaxDescriptionBytes >> 20)};
-    }
-    std::string text(size, '\0');
-    if (!std::ifstream(path).read(text.data(), static_cast<std::streamsize>(size))) {
-      return Error{fmt::format("{}: the file cannot be read", path.string())};
-    }
-    return Result<std::string>(boost::system::in_place_value, std::move(text));
-  }
-
-  // The parser itself recurses without a limit.
-  void check_limits(const std::string& text, FirstProtoError& error) {
-    proto::io::ArrayInputStream input(text.data(), static_cast<int>(text.size()));
-    proto::io::Tokenizer tokens(&input, &error);
-    for (int depth = 0; error.text.empty() && tokens.Next();) {
-      const auto& token = tokens.current();
-      if (token.text == "}" && depth > 0) --depth;
-      if (token.text == "{" && ++depth > kMaxProtoNesting) {
-        error.add(token.line, fmt::format("it is nested more than {} deep", kMaxProtoNesting));
-      }
-      if (token.type == proto::io::Tokenizer::TYPE_IDENTIFIER &&
-          token.text.size() > kMaxProtoNameBytes) {
-        error.add(token.line, fmt::format("a name has more than {} letters", kMaxProtoNameBytes));
-      }
-      if (++tokens_ > kMaxProtoTokens) {
-        error.add(token.line, fmt::format("the files have more than {} tokens", kMaxProtoTokens));
-      }
-    }
-  }
-
   void count_types(const proto::RepeatedPtrField<proto::DescriptorProto>& types,
-                   FirstProtoError& error) {
+                   ParsedProto& parsed) {
     for (const proto::DescriptorProto& type : types) {
-      if (++types_ > kMaxMessageTypes) {
-        return error.add(error.line_of(&type),
-                         fmt::format("there are more than {} messages", kMaxMessageTypes));
-      }
-      count_types(type.nested_type(), error);
+      if (++types_ > kMaxMessageTypes)
+        return parsed.refuse(type, fmt::format("there are more than {} messages", kMaxMessageTypes));
+      count_types(type.nested_type(), parsed);
     }
-  }
-
-  static void parse(const std::string& text, proto::FileDescriptorProto& file,
-                    FirstProtoError& error) {
-    proto::io::ArrayInputStream input(text.data(), static_cast<int>(text.size()));
-    proto::io::Tokenizer tokens(&input, &error);
-    tokens.Next();
-    if (GOOGLE_PROTOBUF_VERSION < 5027000 && tokens.current().text == "edition") {
-      return error.add(tokens.current().line,
-                       "editions need a build with libprotobuf 27 or newer; use proto2 or proto3");
-    }
-    proto::compiler::Parser parser;
-    parser.RecordErrorsTo(&error);
-    parser.RecordSourceLocationsTo(&error.lines);
-    if (!parser.Parse(&tokens, &file)) error.add(0, "this is not a .proto file");
   }
 
   // Replaces the imports by their names in the pool, and returns those that were not found.
-  std::vector<std::string> load_imports(const fs::path& path, proto::FileDescriptorProto& file,
-                                        FirstProtoError& error) {
+  Result<std::vector<std::string>> load_imports(const fs::path& path, ParsedProto& parsed) {
+    proto::FileDescriptorProto& file = parsed.file;
     std::vector<std::string> missing;
     std::set<std::string> names;
     for (const std::string& name : file.dependency()) {
-      int line = 0;
-      int column = 0;
-      error.lines.FindImport(&file, name, &line, &column);
       if (++imported_ > kMaxImports || open_.size() > kMaxImportDepth) {
-        error.add(line, "there are too many imports");
+        parsed.refuse_import(name, "there are too many imports");
       } else if (const auto* built_in = built_in_file(name)) {
         if (copy(*built_in)) names.insert(name);
       } else if (const std::optional<fs::path> found = find(name, path); !found) {
         missing.push_back(printable(name.substr(0, kMaxProtoNameBytes)));
       } else if (open_.contains(name_in_pool(*found))) {
-        error.add(line, fmt::format("the import of {} forms a cycle", name));
+        parsed.refuse_import(name, fmt::format("the import of {} forms a cycle", name));
       } else if (const auto loaded = load(*found)) {
         names.emplace((*loaded)->name());
       } else {
-        error.text = loaded.error().message;
+        return loaded.error();
       }
-      if (!error.text.empty()) break;
+      if (!parsed.error().empty()) return Error{parsed.error()};
     }
     file.clear_dependency();
     file.clear_public_dependency();
@@ -320,6 +251,7 @@ class ProtoLoader {
   }
 
   proto::DescriptorPool& pool_;
+  OptionTexts& options_;
   const std::vector<fs::path>& imports_;
   std::set<fs::path> homes_;    // the folders of the named files
   std::set<std::string> open_;  // the files whose imports are being loaded
@@ -333,9 +265,8 @@ class ProtoLoader {
 
 Result<std::shared_ptr<const ProtoFiles>> ProtoFiles::load(const std::vector<fs::path>& files,
                                                            const std::vector<fs::path>& imports) {
-  silence_protobuf();
   const auto all = std::make_shared<ProtoFiles>();
-  ProtoLoader loader(all->pool_, files, imports);
+  ProtoLoader loader(all->pool_, all->options_, files, imports);
   for (const fs::path& path : files) {
     const auto file = loader.load(path);
     if (!file) return file.error();

@@ -26,6 +26,13 @@ class ProtoFiles {
 
   // Returns the methods of the named files, by paths such as "/package.Store/Get".
   const std::map<std::string, const proto::MethodDescriptor*>& methods() const { return methods_; }
+  // Returns the options of a method or a field by its full name, with blanks between the tokens, as
+  // in ` google.api.http : get : "/a"`. Their definitions need not be there.
+  std::string options_of(std::string_view name) const {
+    const auto found = options_.find(name);
+    return found == options_.end() ? "" : found->second;
+  }
+  std::string comment_of(std::string_view field) const { return options_of("//" + std::string(field)); }
   // Returns an empty message, which must not outlive this object.
   std::unique_ptr<proto::Message> make(const proto::Descriptor* type) const {
     return std::unique_ptr<proto::Message>(factory_.GetPrototype(type)->New());
@@ -35,6 +42,7 @@ class ProtoFiles {
   proto::DescriptorPool pool_;
   mutable proto::DynamicMessageFactory factory_;  // It has a lock of its own.
   std::map<std::string, const proto::MethodDescriptor*> methods_;
+  std::map<std::string, std::string, std::less<>> options_;
 };
 
 // Returns true iff JSON has a special form for the type, such as "5s" for a Duration.

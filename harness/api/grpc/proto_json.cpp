@@ -245,6 +245,10 @@ struct MessagePrinter {
 
 }  // namespace
 
+bool returns_stream(const ProtoFiles& files, const std::string& path) {
+  return files.methods().at(path)->server_streaming();
+}
+
 Result<std::string> encode_request(const ProtoFiles& files, const std::string& path,
                                    const Json& request, BytesAs bytes_as) {
   const auto message = files.make(files.methods().at(path)->input_type());

@@ -24,6 +24,8 @@ enum class BytesAs : std::uint8_t {
 
 // In each function, `path` must be that of one of the files' calls.
 
+bool returns_stream(const ProtoFiles& files, const std::string& path);
+
 // Leaves out fields and items that are null. An error names the field that does not fit.
 Result<std::string> encode_request(const ProtoFiles& files, const std::string& path,
                                    const Json& request, BytesAs bytes_as);

@@ -1,7 +1,6 @@
 #include "harness/api/grpc/proto_reader.hpp"
 
 #include <fmt/format.h>
-#include <google/protobuf/descriptor.pb.h>
 
 #include <map>
 #include <utility>
@@ -32,10 +31,50 @@ bool is_always_sent(const proto::FieldDescriptor& field) {
   return field.is_required();
 }
 
+// Returns the first rule of a method's option `google.api.http`, or an empty text.
+std::string http_rule_in(const std::string& options) {
+  const std::size_t begin = std::min(options.find("api.http "), options.size());
+  return options.substr(begin, options.find(" additional_bindings ", begin) - begin);
+}
+
+// The fields that a rule names are needed. `post: "/v1/{parent=racks/*}/disks" body: "disk"` also
+// says what the first of them looks like.
+std::map<std::string, std::string> forms_in(const std::string& rule) {
+  std::map<std::string, std::string> forms;
+  const auto add = [&forms](std::string field, const std::string& form) {
+    std::ranges::replace(field, '.', '/');
+    forms["/" + field] = form.find('/') == std::string::npos ? "" : form;
+  };
+  for (std::size_t open = 0; (open = rule.find('{', open)) != std::string::npos; ++open) {
+    const std::string inner = rule.substr(open + 1, rule.find('}', open) - open - 1);
+    const std::size_t sign = inner.find('=');
+    add(inner.substr(0, sign), sign == std::string::npos ? "" : inner.substr(sign + 1));
+  }
+  constexpr std::string_view kBody = " body : \"";
+  if (const std::size_t at = rule.find(kBody); at != std::string::npos) {
+    const std::string rest = rule.substr(at + kBody.size());
+    add(rest.substr(0, rest.find('"')), "");
+  }
+  return forms;
+}
+
+// Notes the names of the messages near the top of an answer.
+void note_types(const proto::Descriptor& type, const std::string& path, int depth, Call& call) {
+  constexpr std::size_t kMaxTypes = 50;
+  call.answer_types[path] = type.name();
+  for (int i = 0; depth > 0 && i < type.field_count() && call.answer_types.size() < kMaxTypes; ++i) {
+    const proto::FieldDescriptor& field = *type.field(i);
+    if (field.message_type() == nullptr || field.is_map()) continue;
+    note_types(*field.message_type(),
+               fmt::format("{}/{}{}", path, field.name(), field.is_repeated() ? "/*" : ""),
+               depth - 1, call);
+  }
+}
+
 // Adds the shapes of messages to an Api. It does not recurse, since a chain of types may be long.
 class ProtoShapes {
  public:
-  explicit ProtoShapes(Api& api) : api_(api) {}
+  ProtoShapes(Api& api, const ProtoFiles& files) : api_(api), files_(files) {}
 
   ShapeId add(const proto::Descriptor& type) {
     const ShapeId id = reserve(type);
@@ -65,7 +104,14 @@ class ProtoShapes {
     for (int i = 0; i < type.field_count(); ++i) {
       const Field& field = *type.field(i);
       const proto::OneofDescriptor* group = field.real_containing_oneof();
-      shape.members.push_back({std::string(field.name()), of_field(field), is_always_sent(field),
+      const std::string options = files_.options_of(field.full_name());
+      const auto behaves = [&options](const char* how) {
+        return options.find(fmt::format("field_behavior : {}", how)) != std::string::npos;
+      };
+      if (behaves("OUTPUT_ONLY") && !behaves("IDENTIFIER") && field.name() != "name") continue;
+      const bool is_required =
+          behaves("REQUIRED") || (is_always_sent(field) && !behaves("OPTIONAL"));
+      shape.members.push_back({std::string(field.name()), of_field(field), is_required,
                                group == nullptr ? 0 : group->index() + 1});
     }
     return shape;
@@ -78,9 +124,8 @@ class ProtoShapes {
     if (name == "Struct") return {.kind = Kind::map, .parts = {api_.add({})}};
     if (name == "ListValue") return {.kind = Kind::list, .parts = {api_.add({})}};
     if (name == "Value") return {};
-    // The file does not say what may stand in these two, so they are sent empty.
-    if (name == "Any") return {Kind::record};
-    if (name == "FieldMask") return {Kind::constant, std::vector<Json>(1, "")};
+    if (name == "Any") return {Kind::record};  // The file does not say what may stand in it.
+    if (name == "FieldMask") return {Kind::constant, std::vector<Json>(1, ""), {}, {}, kFieldMask};
     return scalar(*type.field(0));  // a wrapper, such as Int64Value
   }
 
@@ -99,7 +144,11 @@ class ProtoShapes {
   ShapeId of_item(const Field& field) {
     if (field.message_type() != nullptr) return reserve(*field.message_type());
     const proto::EnumDescriptor* type = field.enum_type();
-    if (type == nullptr) return api_.add(scalar(field));
+    if (type == nullptr) {
+      Shape shape = scalar(field);
+      shape.quoted = quoted_in(files_.comment_of(field.full_name()));
+      return api_.add(std::move(shape));
+    }
     if (ids_.contains(type->full_name())) return ids_.at(type->full_name());
     Shape shape{Kind::constant};
     for (int i = 0; i < type->value_count(); ++i) shape.values.emplace_back(type->value(i)->name());
@@ -118,6 +167,7 @@ class ProtoShapes {
   }
 
   Api& api_;
+  const ProtoFiles& files_;
   std::map<std::string_view, ShapeId> ids_;  // by the full names of messages and enums
   std::vector<const proto::Descriptor*> unfinished_;
 };
@@ -143,20 +193,29 @@ Result<ProtoApi> read_proto(const std::vector<std::filesystem::path>& files,
     ++uses[std::string(method->name())];
     ++uses[name_with_service(*method)];
   }
-  ProtoShapes shapes(read.api);
+  ProtoShapes shapes(read.api, *read.files);
   for (const auto& [path, method] : read.files->methods()) {
     std::string name(method->name());
     if (uses[name] > 1) name = name_with_service(*method);
     if (uses[name] > 1) name = method->full_name();
-    if (method->client_streaming() || method->server_streaming()) {
-      read.api.unusable.push_back(
-          {name, method->server_streaming() ? "it returns a stream" : "it takes a stream"});
+    if (method->client_streaming()) {
+      read.api.unusable.push_back({name, "it takes a stream"});
       continue;
     }
+    const std::string options = read.files->options_of(method->full_name());
+    const std::string rule = http_rule_in(options);
     Call call{name, shapes.add(*method->input_type())};
-    call.is_read = method->options().idempotency_level() == proto::MethodOptions::NO_SIDE_EFFECTS;
+    call.is_read = options.find("idempotency_level : NO_SIDE_EFFECTS") != std::string::npos ||
+                   rule.find(" get : ") != std::string::npos;
+    call.returns_stream = method->server_streaming();
+    call.forms = forms_in(rule);
+    note_types(*method->output_type(), call.returns_stream ? "/*" : "", 2, call);
     call.route.path = path;
-    read.api.calls.push_back(std::move(call));
+    if (call.returns_stream && !call.is_read) {
+      read.api.unusable.push_back({name, kUnreadStream, std::move(call)});
+    } else {
+      read.api.calls.push_back(std::move(call));
+    }
   }
   return read;
 }

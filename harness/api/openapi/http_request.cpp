@@ -95,8 +95,25 @@ void append_to_query(std::string& query, const HttpRoute::Parameter& parameter, 
   if (!flat.empty()) append_pairs(query, parameter.name, flat, separator);
 }
 
+// Writes the styles `simple`, `label` and `matrix` as RFC 6570 does.
+std::string styled_value(const HttpRoute::Parameter& parameter, const Json& value,
+                         std::string_view kept) {
+  const bool has_pairs = value.is_object() && parameter.is_exploded;
+  const std::string prefix =
+      percent_encoded(has_pairs ? parameter.prefix.substr(0, 1) : parameter.prefix, ";=");
+  std::vector<std::string> items;
+  for (const auto& [key, item] : value.items()) {
+    const std::string name = value.is_object() ? percent_encoded(key) + (has_pairs ? "=" : ",") : "";
+    items.push_back(name + percent_encoded(plain_text(item), kept));
+  }
+  const std::string between = parameter.is_exploded && !prefix.empty() ? prefix : ",";
+  return fmt::format("{}{}", prefix, fmt::join(items, between));
+}
+
 std::string path_value(const HttpRoute::Parameter& parameter, const Json& value) {
-  std::string text = encoded_list(value, parameter.separator, parameter.keeps_slashes ? "/" : "");
+  const std::string_view kept = parameter.keeps_slashes ? "/" : "";
+  std::string text = encoded_list(value, parameter.separator, kept);
+  if (value.is_object() || !parameter.prefix.empty()) text = styled_value(parameter, value, kept);
   // A server would take the segments "." and ".." for steps to another call's path.
   const std::string framed = "/" + text + "/";
   if (framed.find("/./") == std::string::npos && framed.find("/../") == std::string::npos) {
@@ -120,31 +137,50 @@ std::string filled_path(std::string_view path, const std::map<std::string, std::
   }
 }
 
+const HttpRoute::Parameter* part_of_form(const HttpRoute& route, const std::string& name) {
+  const auto found = std::ranges::find(route.form, name, &HttpRoute::Parameter::name);
+  return found == route.form.end() ? nullptr : &*found;
+}
+
 // Returns the content type, which names the boundary.
-std::string write_multipart(std::string& out, const Json& fields) {
+std::string write_multipart(std::string& out, const HttpRoute& route, const Json& fields) {
   std::string boundary = "faultline-boundary";
   const std::string all = json_text(fields);
   for (int i = 0; all.find(boundary) != std::string::npos; ++i) {
     boundary = fmt::format("faultline-{}-boundary", i);
   }
   for (const auto& [name, value] : fields.items()) {
-    for (const std::string& item : item_texts(value)) {
-      out += fmt::format("--{}\r\nContent-Disposition: form-data; name=\"{}\"\r\n{}\r\n{}\r\n",
-                         boundary, percent_encoded(name, " []"),
-                         value.is_object() ? "Content-Type: application/json\r\n" : "", item);
+    const HttpRoute::Parameter* const part = part_of_form(route, name);
+    const bool is_file = part != nullptr && !part->file_type.empty();
+    const bool is_json = value.is_object() || (part != nullptr && part->separator == kAsJsonText);
+    const std::string rest =
+        is_file ? "; filename=\"file\"\r\nContent-Type: " + header_value(part->file_type)
+        : is_json ? "\r\nContent-Type: application/json"
+                  : "";
+    for (const std::string& item : is_json ? std::vector{json_text(value)} : item_texts(value)) {
+      out += fmt::format("--{}\r\nContent-Disposition: form-data; name=\"{}\"{}\r\n\r\n{}\r\n",
+                         boundary, percent_encoded(name, " []"), rest, item);
     }
   }
   out += fmt::format("--{}--\r\n", boundary);
   return fmt::format("{}; boundary={}", kMultipartMediaType, boundary);
 }
 
-void set_body(EncodedRequest& request, std::string content_type, const Json& body) {
+void set_body(EncodedRequest& request, const HttpRoute& route, const Json& body) {
+  std::string content_type = route.content_type;
   if (content_type.empty()) content_type = body.is_string() ? "text/plain" : "application/json";
   const std::string type = bare_media_type(content_type);
   if (type == kFormMediaType && body.is_object()) {
-    for (const auto& [name, value] : body.items()) append_pairs(request.body, name, value);
+    for (const auto& [name, value] : body.items()) {
+      if (value.is_null()) continue;
+      if (const HttpRoute::Parameter* const part = part_of_form(route, name)) {
+        append_to_query(request.body, *part, value);
+      } else {
+        append_pairs(request.body, name, value);
+      }
+    }
   } else if (type == kMultipartMediaType && body.is_object()) {
-    content_type = write_multipart(request.body, body);
+    content_type = write_multipart(request.body, route, body);
   } else if (is_json_media_type(type)) {
     request.body = json_text(body);
   } else if (!body.is_null()) {
@@ -173,10 +209,10 @@ EncodedRequest encode_request(const std::string& base, const HttpRoute& route,
   std::string query;
   std::string cookies;
   if (!arguments.is_object() && !arguments.is_null()) {
-    set_body(request, route.content_type, arguments);
+    set_body(request, route, arguments);
   }
   for (auto it = arguments.begin(); arguments.is_object() && it != arguments.end(); ++it) {
-    if (it.key() == "body") set_body(request, route.content_type, *it);
+    if (it.key() == "body") set_body(request, route, *it);
     if (it.key() == "body" || it->is_null()) continue;
     const HttpRoute::Parameter parameter = parameter_for(route, it.key());
     const std::string token = percent_encoded(parameter.name, kKeptInToken);

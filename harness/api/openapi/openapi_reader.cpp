@@ -9,6 +9,8 @@
 
 #include "harness/api/openapi/description_files.hpp"
 #include "harness/api/openapi/operation_reader.hpp"
+#include "harness/api/openapi/response_reader.hpp"
+#include "harness/api/openapi/security_reader.hpp"
 #include "harness/core/tools/utf8.hpp"
 
 namespace faultline::api {
@@ -143,13 +145,15 @@ Api read_description(DescriptionFiles& files, const Element& root) {
   Api api;
   SchemaReader schemas(files, api);
   std::vector<std::string> bases;
-  for (const auto& [name, operation] : find_operations(files, root)) {
+  const std::map<std::string, Operation> operations = find_operations(files, root);
+  for (const auto& [name, operation] : operations) {
     Result<Call> call = read_operation(operation, files, schemas, api);
     if (!call) {
       api.unusable.push_back({name, call.error().message});
       continue;
     }
     call->name = name;
+    call->is_secured = needs_credentials(operation);
     api.calls.push_back(std::move(*call));
     bases.push_back(server_of(operation.own, server_of(operation.item, server)).base);
   }
@@ -159,6 +163,13 @@ Api read_description(DescriptionFiles& files, const Element& root) {
   } else {
     for (std::size_t i = 0; i < bases.size(); ++i) api.calls[i].route.path.insert(0, bases[i]);
   }
+  read_responses(operations, files, api);
+  read_security(root, files, api);
+  std::erase_if(api.calls, [&api](const Call& call) {
+    if (!call.returns_stream || call.is_read) return false;
+    api.unusable.push_back({call.name, kUnreadStream, call});
+    return true;
+  });
   return api;
 }
 

@@ -36,6 +36,15 @@ std::string separator_of(const Element& parameter, In in) {
   return is_swagger_list || parameter.contains("explode") ? "," : "";
 }
 
+// "/m/{c}" with the list [3, 4] is "/m/.3.4" as an exploded label, and "/m/;c=3,4" as a matrix.
+void read_path_style(const Element& declared, HttpRoute::Parameter& parameter) {
+  const std::string& style = text_field(declared, "style");
+  parameter.is_exploded = is_set(declared, "explode");
+  if (style != "label" && style != "matrix") return;
+  parameter.prefix = style == "label" ? "." : ";" + parameter.name + "=";
+  parameter.separator = parameter.is_exploded ? parameter.prefix : ",";
+}
+
 // The encodings of a body, from the most to the least preferred one.
 enum class BodyEncoding : std::uint8_t { json, merge_patch, other_json, any, form, multipart, raw };
 
@@ -72,7 +81,8 @@ class OperationReader {
         has_only(inherited_list("schemes"), {"ws", "wss"})) {
       return Error{"it opens a WebSocket, or switches to another protocol"};
     }
-    if (returns_stream()) return Error{"it returns a stream"};
+    const Answering answering = way_of_answering();
+    if (answering == Answering::endless) return Error{"it returns a stream of events"};
     if (const Result<void> body = read_body(); !body) return body.error();
     read_path();
     for (const auto& [name, declared] : declared_["query"]) add(name, In::query, *declared);
@@ -85,10 +95,13 @@ class OperationReader {
     return Call{.name = "",
                 .arguments = api_.add(std::move(record)),
                 .is_read = method == "GET",
-                .route = std::move(route_)};
+                .route = std::move(route_),
+                .returns_stream = answering == Answering::stream};
   }
 
  private:
+  enum class Answering : std::uint8_t { once, stream, endless };
+
   static bool has_only(const std::vector<std::string>& types, const std::set<std::string>& wanted) {
     return !types.empty() && std::all_of(types.begin(), types.end(), [&](const std::string& type) {
       return wanted.contains(bare_media_type(type));
@@ -125,7 +138,7 @@ class OperationReader {
     }
   }
 
-  bool returns_stream() {
+  Answering way_of_answering() {
     const Element& responses = field(operation_.own, "responses");
     const Element* success = &field(responses, responses.contains("200") ? "200" : "default");
     try {
@@ -137,9 +150,13 @@ class OperationReader {
     const std::string description = scalar_text(field(*success, "description"));
     files_.charge(*success, description.size());
     const Element& content = field(*success, "content");
+    const auto types = content.empty() ? inherited_list("produces") : names_in(content);
+    if (has_only(types, {"text/event-stream", "multipart/x-mixed-replace"}))
+      return Answering::endless;
     return description.find("(streaming") != std::string::npos ||
-           has_only(content.empty() ? inherited_list("produces") : names_in(content),
-                    {"text/event-stream", "application/stream+json", "multipart/x-mixed-replace"});
+                   has_only(types, {"application/stream+json"})
+               ? Answering::stream
+               : Answering::once;
   }
 
   // A parameter counts as a schema, since it has examples, and in Swagger 2 also the type.
@@ -167,6 +184,10 @@ class OperationReader {
     arguments_[argument] = {argument, shape_of(declared),
                             in == In::path || is_set(declared, "required")};
     route_.parameters.push_back({argument, name, in, separator_of(declared, in), keeps_slashes});
+    // This matches whatever version there is (RFC 9110, 13.1.1).
+    if (in == In::header && lower_ascii(name) == "if-match")
+      arguments_[argument].shape = api_.add({Shape::Kind::text, std::vector<Json>(1, "*")});
+    if (in == In::path) read_path_style(declared, route_.parameters.back());
   }
 
   void read_path() {
@@ -202,6 +223,13 @@ class OperationReader {
     if (const Element& content = object_field(body, "content"); !content.empty()) {
       const std::string type = preferred_type(names_in(content));
       const Element& media = object_field(content, type);
+      for (const auto& [name, how] : object_field(media, "encoding").items()) {
+        const std::string& part = text_field(how, "contentType");
+        route_.form.push_back({.name = name, .separator = separator_of(how, In::query)});
+        route_.form.back().file_type = part.substr(0, part.find(','));
+        if (is_json_media_type(part)) route_.form.back().separator = kAsJsonText;
+        files_.charge(how, name.size() + part.size());
+      }
       return add_body(type, schemas_.read({&field(media, "schema"), &media}));
     }
     std::vector<std::string> types = inherited_list("consumes");
@@ -239,18 +267,31 @@ class OperationReader {
                                printable(type.substr(0, 100)))};
     }
     if (encoding == BodyEncoding::form || encoding == BodyEncoding::multipart) {
-      for (const Shape::Member& member : shape.members) {
-        files_.charge(operation_.own);
-        const bool is_needed = member.is_required || shape.members.size() == 1;
-        if (is_needed && api_.shapes[member.shape].format == "binary") {
-          return Error{"it needs a file upload"};
-        }
-      }
+      if (!find_files(shape, encoding == BodyEncoding::multipart))
+        return Error{"it needs a file upload, but does not take multipart/form-data"};
     }
     route_.content_type = std::move(type);
     // Many files omit `required`, although their servers refuse an empty body.
     arguments_["body"] = {"body", id, true};
     return {};
+  }
+
+  // Returns false if the form needs a file, and cannot have one.
+  bool find_files(const Shape& form, bool is_multipart) {
+    for (const Shape::Member& member : form.members) {
+      files_.charge(operation_.own);
+      const Shape& own = api_.shapes[member.shape];
+      const bool is_file = (own.parts.empty() ? own : api_.shapes[own.parts[0]]).format == "binary";
+      if (is_file && !is_multipart && (member.is_required || form.members.size() == 1))
+        return false;
+      auto part = std::ranges::find(route_.form, member.name, &HttpRoute::Parameter::name);
+      if (is_file && part == route_.form.end()) part = route_.form.insert(part, {.name = member.name});
+      if (part == route_.form.end()) continue;
+      if (!is_file) part->file_type.clear();
+      if (is_file && (part->file_type.empty() || part->file_type.ends_with('*')))
+        part->file_type = "application/octet-stream";
+    }
+    return true;
   }
 
   const Operation& operation_;

@@ -33,11 +33,6 @@ bool any_is(const Schemas& elements, bool wanted) {
                      [&](const Element* element) { return *element == wanted; });
 }
 
-// Returns the name of the schema in "#/components/schemas/Cat".
-std::string schema_name(const std::string& reference) {
-  return reference.substr(reference.rfind('/') + 1);
-}
-
 TypeNames listed_types(const Element& type) {
   static const TypeNames kKnown = {"array", "boolean", "file",   "integer",
                                    "null",  "number",  "object", "string"};
@@ -98,6 +93,11 @@ void limit_number(const Schemas& schemas, Shape& shape) {
   shape.min = integer_bound(schemas, 1, "minimum", "exclusiveMinimum");
   shape.max = integer_bound(schemas, -1, "maximum", "exclusiveMaximum");
   if (!shape.min && shape.format.starts_with("uint")) shape.min = 0;
+  for (const Element* step : values_of(schemas, "multipleOf")) {
+    constexpr double kMaxStep = 1e9;
+    if (step->is_number() && *step >= 1 && *step < kMaxStep && *step == step->get<std::int64_t>())
+      shape.step = step->get<std::int64_t>();
+  }
   if (!shape.min || !shape.max || *shape.min <= *shape.max) return;
   // A range such as 0.1 to 0.9 has no integer, so take its middle.
   double middle = 0;
@@ -163,7 +163,11 @@ void SchemaReader::expand(const Element& schema, std::size_t depth,
   if (!is_new) reject(schema, "$ref or allOf forms a cycle: this schema is defined by itself");
   const bool is_reference = schema.contains("$ref");
   if (!is_reference || schema.size() > 1 + schema.count("description")) out.push_back(&schema);
-  if (is_reference) expand(files_.target(field(schema, "$ref")), depth + 1, is_done, out);
+  if (is_reference) {
+    const Element& target = files_.target(field(schema, "$ref"));
+    references_.emplace(&target, &field(schema, "$ref"));
+    expand(target, depth + 1, is_done, out);
+  }
   for (const Element& part : list_field(schema, "allOf")) expand(part, depth + 1, is_done, out);
   entry->second = true;
 }
@@ -183,33 +187,6 @@ ShapeId SchemaReader::add(const Schemas& schemas, Shape shape) {
   return api_.add(std::move(shape));
 }
 
-// Returns null if `schemas` include none of the alternatives that `owner` lists under `keyword`.
-const std::string* SchemaReader::chosen_tag(const Schemas& schemas, const Element& owner,
-                                            const char* keyword) {
-  const Element& alternatives = list_field(owner, keyword);
-  if (alternatives.empty()) return nullptr;
-  const auto [entry, is_new] = tags_.try_emplace(&alternatives);
-  Tags& tags = entry->second;
-  if (is_new) {
-    std::map<std::string, std::string> mapped;
-    const Element& mapping = object_field(field(owner, "discriminator"), "mapping");
-    for (const auto& [tag, to] : mapping.items()) mapped.emplace(schema_name(scalar_text(to)), tag);
-    for (const Element& alternative : alternatives) {
-      const Schemas own = expanded({&alternative});
-      const std::string name = schema_name(text_field(alternative, "$ref"));
-      const std::string& tag = mapped.contains(name) ? mapped[name] : name;
-      files_.charge(alternative, tag.size());
-      // The alternative `true` adds no schema, so the owner alone satisfies it.
-      tags.emplace(own.empty() ? &owner : own.front(), tag);
-    }
-  }
-  for (const Element* schema : schemas) {
-    files_.charge(owner);
-    if (const auto tag = tags.find(schema); tag != tags.end()) return &tag->second;
-  }
-  return nullptr;
-}
-
 Shape SchemaReader::build(const Schemas& schemas) {
   Shape choice{.kind = Kind::choice};
   for (const Element* schema : schemas) {
@@ -222,6 +199,12 @@ Shape SchemaReader::build(const Schemas& schemas) {
       }
       if (!choice.parts.empty()) return choice;
     }
+    for (const Element* child : children_to_choose(schemas, *schema)) {
+      Schemas narrowed = schemas;
+      narrowed.insert(narrowed.begin(), child);
+      choice.parts.push_back(enqueue(narrowed));
+    }
+    if (!choice.parts.empty()) return choice;
   }
   TypeNames types = common_types(schemas);
   if (auto values = constants(schemas)) {
@@ -264,10 +247,22 @@ Shape SchemaReader::build_type(const Schemas& schemas, const std::string& type) 
     for (const Element* encoding : values_of(schemas, "contentEncoding")) {
       if (*encoding == "base64") shape.format = "byte";
     }
-    if (shape.format.empty() && !values_of(schemas, "pattern").empty()) shape.format = "pattern";
+    for (const Element* pattern : values_of(schemas, "pattern")) {
+      shape.pattern = scalar_text(*pattern);
+      files_.charge(*pattern, shape.pattern.size());
+      if (shape.format.empty()) shape.format = "pattern";
+    }
+    for (const Element* prose : values_of(schemas, "description")) {
+      const std::string text = scalar_text(*prose);
+      files_.charge(*prose, text.size());
+      if (shape.quoted.empty()) shape.quoted = quoted_in(text);
+    }
+    if (!values_of(schemas, "contentMediaType").empty() && shape.format.empty())
+      shape.format = "binary";
   } else if (type == "array") {
     shape.kind = Kind::list;
     limit_length(schemas, "minItems", "maxItems", shape);
+    shape.has_unique_items = any_is(values_of(schemas, "uniqueItems"), true);
     Schemas items = values_of(schemas, "prefixItems");
     if (items.empty()) items = values_of(schemas, "items");
     for (const Element*& item : items) {  // A tuple becomes a list of its first type.
@@ -303,10 +298,9 @@ void SchemaReader::build_object(const Schemas& schemas, Shape& shape) {
     if (discriminator.empty()) continue;
     named(discriminator).is_required = true;
     const char* const keyword = schema->contains("oneOf") ? "oneOf" : "anyOf";
-    if (const std::string* tag = chosen_tag(schemas, *schema, keyword)) {
-      files_.charge(*schema, tag->size());
-      named(discriminator).tag = *tag;
-    }
+    const std::string* const tag = chosen_tag(schemas, *schema, keyword);
+    named(discriminator).tag = tag != nullptr ? *tag : tag_of_child(schemas, *schema);
+    files_.charge(*schema, named(discriminator).tag.size());
   }
   const Schemas others = values_of(schemas, "additionalProperties");
   shape.kind = properties.empty() && !any_is(others, false) ? Kind::map : Kind::record;

@@ -19,6 +19,9 @@ namespace faultline::api::openapi {
 
 using Schemas = std::vector<const Element*>;
 
+// Returns the name of the schema in "#/components/schemas/Cat".
+std::string schema_name(const std::string& reference);
+
 class SchemaReader {
  public:
   // Both arguments must outlive the reader.
@@ -41,6 +44,8 @@ class SchemaReader {
   Shape build_type(const Schemas& schemas, const std::string& type);
   void build_object(const Schemas& schemas, Shape& shape);
   const std::string* chosen_tag(const Schemas& schemas, const Element& owner, const char* keyword);
+  std::string tag_of_child(const Schemas& schemas, const Element& parent) const;
+  Schemas children_to_choose(const Schemas& schemas, const Element& parent);
   std::optional<std::vector<Json>> constants(const Schemas& schemas);
   std::vector<Json> examples(const Schemas& schemas);
   Json copied(const Element& value);
@@ -50,6 +55,7 @@ class SchemaReader {
   std::map<std::set<const Element*>, ShapeId> ids_;
   std::vector<std::pair<ShapeId, Schemas>> unbuilt_;  // Recursion could overflow the stack.
   std::map<const Element*, Tags> tags_;               // by the list of alternatives
+  std::map<const Element*, const Element*> references_;  // by the schema that they name
 };
 
 }  // namespace faultline::api::openapi

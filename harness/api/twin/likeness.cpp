@@ -147,6 +147,10 @@ std::optional<FieldDifference> Likeness::compare(const CallOp& first, const Call
   if (one == other) {
     Bindings fresh;
     bind(call, first.answer, second.answer, bindings, fresh);
+    // Headers are not compared, but later calls may pass them back.
+    for_each_leaf(first.headers, [&](const Leaf& leaf, const Json& value) {
+      fresh.of_first.emplace(key_of(leaf.path, value), value_at(second.headers, leaf));
+    });
     bindings.of_first.merge(fresh.of_first);
     bindings.of_second.merge(fresh.of_second);
     return std::nullopt;

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "harness/core/tools/deadline_watch.hpp"
+
 namespace faultline {
 
 RealClock::RealClock(asio::io_context& loop)
@@ -45,6 +47,7 @@ void RealClock::run_due() {
     }
   } const arm_at_end{*this};
 
+  DeadlineWatch::ring_due(timer_.get_executor());
   // A callback that is added meanwhile waits for the next round. Otherwise one that adds itself
   // again and again would block the loop.
   const Time time = now();

@@ -154,6 +154,9 @@ void Supervisor::run_due() {
   for (const auto& weak : files.watchers) {
     if (const auto file = weak.lock()) file->look();
   }
+  // If a program has just woken the controller, a timer that rings in vain must not make the
+  // controller see that at the timer's earlier moment.
+  if (processes.scheduler.has_timeless()) world.run_quiet_due();
   for (;;) {
     const std::optional<Time> happened = world.run_next_due();
     Thread* thread = processes.scheduler.next_timeless();

@@ -54,6 +54,10 @@ std::optional<Time> World::run_next_due() {
   return event.when;
 }
 
+void World::run_quiet_due() {
+  while (&with_earliest() == &quiet_events_ && run_next_due()) continue;
+}
+
 bool World::skip_to_next() {
   const Events& events = with_earliest();
   if (events.empty()) return false;

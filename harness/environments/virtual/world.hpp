@@ -62,6 +62,7 @@ class World {
   // Like quietly_at(), but it comes before the other events of its time, whenever it is asked for.
   void quietly_first_at(Time when, std::function<void()> action);
   std::optional<Time> run_next_due();  // returns when it was to happen; nothing: none is due
+  void run_quiet_due();                // those that come before all other events
   // Returns when the running program has to stop, which it does not for quiet events.
   Time next_event() const { return events_.empty() ? kNever : events_.front().when; }
   Time next_event_of_any_kind() const {

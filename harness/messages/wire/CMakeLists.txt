@@ -6,5 +6,5 @@ faultline_library(faultline_wire
     http1_reader.cpp http2_reader.cpp http_body.cpp json_decoder.cpp msgapp_decoder.cpp
     msgpack_decoder.cpp payload.cpp proto_definitions.cpp proto_schema.cpp protobuf.cpp
     url_fields.cpp value_stream.cpp waiting_writes.cpp wire_bytes.cpp worded_decoder.cpp
-  LINK faultline_core faultline_libprotobuf ${FAULTLINE_NGHTTP2_LIBRARY})
+  LINK faultline_core faultline_proto ${FAULTLINE_NGHTTP2_LIBRARY})
 target_include_directories(faultline_wire SYSTEM PRIVATE ${FAULTLINE_NGHTTP2_INCLUDE_DIR})

@@ -1,15 +1,13 @@
-// Makes a ProtoSchema of .proto files, which libprotobuf parses. We resolve the names of types
-// ourselves, because its DescriptorPool refuses a whole file for one that is unknown or ambiguous.
+// Makes a ProtoSchema of parsed .proto files. We resolve the names of types ourselves, because
+// the DescriptorPool of libprotobuf refuses a whole file for one that is unknown or ambiguous.
 #include <fmt/format.h>
-#include <google/protobuf/compiler/parser.h>
-#include <google/protobuf/descriptor.pb.h>
 #include <google/protobuf/io/tokenizer.h>
-#include <google/protobuf/io/zero_copy_stream_impl_lite.h>
 
 #include <cstdlib>
 
 #include "harness/messages/wire/proto_schema.hpp"
 #include "harness/messages/wire/wire_bytes.hpp"
+#include "harness/proto/parsed_proto.hpp"
 
 namespace faultline::messages {
 namespace {
@@ -17,61 +15,12 @@ namespace {
 namespace proto = google::protobuf;
 
 // Nobody keeps a copy of these imports beside their own files.
-constexpr std::string_view kWellKnownProto = R"(package google.protobuf;
+constexpr std::string_view kWellKnownProto = R"(syntax = "proto3"; package google.protobuf;
   message BoolValue { bool value = 1; }     message StringValue { string value = 1; }
   message Int32Value { int32 value = 1; }   message UInt32Value { uint32 value = 1; }
   message Int64Value { int64 value = 1; }   message UInt64Value { uint64 value = 1; }
   message FloatValue { float value = 1; }   message DoubleValue { double value = 1; }
   message BytesValue { bytes value = 1; }   message Any { string type_url = 1; bytes value = 2; })";
-
-struct FirstSyntaxError : proto::io::ErrorCollector {
-#if GOOGLE_PROTOBUF_VERSION >= 4022000
-  void RecordError(int line, int /*column*/, absl::string_view why) override {
-    add(line, why);
-  }
-#else
-  void AddError(int line, int /*column*/, const std::string& why) override {
-    add(line, why);
-  }
-#endif
-  void add(int line, std::string_view why) {
-    if (why.ends_with('.')) why.remove_suffix(1);
-    if (text.empty()) text = fmt::format("line {}: {}", line + 1, why.substr(0, 200));
-  }
-  std::string text;
-};
-
-bool is_needed_statement(std::string_view word, int depth) {
-  if (depth == 0) {
-    return word == "package" || word == "message" || word == "enum" || word == "service";
-  }
-  return word != "option" && word != "reserved" && word != "extensions" && word != "extend";
-}
-
-// Returns the statements that define types and methods, each on the line on which it was. They are
-// declared as proto3, for which the parser accepts the fields of proto2 and of editions, too.
-std::string definitions_in(std::string_view text, FirstSyntaxError& error) {
-  if (text.starts_with("\xef\xbb\xbf")) text.remove_prefix(3);
-  proto::io::ArrayInputStream input(text.data(), static_cast<int>(text.size()));
-  FirstSyntaxError in_skipped_text;
-  proto::io::Tokenizer tokens(&input, &in_skipped_text);
-  std::string kept = R"(syntax = "proto3";)";
-  std::optional<int> skipped_at;  // A statement at this depth is being skipped.
-  bool is_at_start = true;
-  for (int depth = 0, brackets = 0, line = 0; tokens.Next();) {
-    const std::string& token = tokens.current().text;
-    if (is_at_start && !skipped_at && !is_needed_statement(token, depth)) skipped_at = depth;
-    for (; line < tokens.current().line; ++line) kept += '\n';
-    if (!skipped_at) kept.append(token).append(token == "." ? "" : " ");
-    depth += token == "{" ? 1 : token == "}" && depth > 0 ? -1 : 0;
-    brackets += token == "[" ? 1 : token == "]" && brackets > 0 ? -1 : 0;
-    // The parser recurses without a limit.
-    if (depth > kMaxWireDepth) error.add(line, "it is nested too deeply");
-    is_at_start = brackets == 0 && (token == ";" || token == "{" || token == "}");
-    if (is_at_start && skipped_at >= depth) skipped_at.reset();
-  }
-  return kept;
-}
 
 std::string proto_name_in(const std::string& scope, const std::string& name) {
   return scope.empty() ? name : scope + "." + name;
@@ -106,15 +55,10 @@ class ProtoSchema::Definitions {
   explicit Definitions(ProtoSchema& schema) : schema_(schema) {}
 
   // Returns what is wrong with the file, or an empty text.
-  std::string add_file(std::string_view text) {
-    FirstSyntaxError error;
-    const std::string kept = definitions_in(text, error);
-    proto::io::ArrayInputStream input(kept.data(), static_cast<int>(kept.size()));
-    proto::io::Tokenizer tokens(&input, &error);
-    proto::compiler::Parser parser;
-    parser.RecordErrorsTo(&error);
-    proto::FileDescriptorProto file;
-    if (!error.text.empty() || !parser.Parse(&tokens, &file)) return error.text;
+  std::string add_file(std::string_view text, const std::string& name) {
+    const ParsedProto parsed(text, name);
+    if (!parsed.has_definitions()) return parsed.error();
+    const proto::FileDescriptorProto& file = parsed.file;
     for (const auto& type : file.message_type()) add_message(file.package(), type);
     for (const auto& type : file.enum_type()) add_enum(file.package(), type);
     for (const auto& service : file.service()) {
@@ -174,12 +118,14 @@ std::string ProtoSchema::resolve(std::string scope, const std::string& type) con
 }
 
 Result<ProtoSchema> ProtoSchema::parse(const std::vector<std::string>& texts_of_proto_files,
-                                       const std::string& root_message) {
+                                       const std::string& root_message,
+                                       const std::vector<std::string>& names) {
   ProtoSchema schema;
-  Definitions(schema).add_file(kWellKnownProto);
+  Definitions(schema).add_file(kWellKnownProto, "");
   for (std::size_t i = 0; i < texts_of_proto_files.size(); ++i) {
-    const std::string error = Definitions(schema).add_file(texts_of_proto_files[i]);
-    if (!error.empty()) return Error{fmt::format(".proto file {}, {}", i + 1, error)};
+    const std::string name = i < names.size() ? names[i] : fmt::format(".proto file {}", i + 1);
+    const std::string error = Definitions(schema).add_file(texts_of_proto_files[i], name);
+    if (!error.empty()) return Error{error};
   }
   std::vector<std::string> roots;
   for (auto& [name, message] : schema.messages_) {

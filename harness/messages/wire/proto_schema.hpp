@@ -20,9 +20,10 @@ class ProtoSchema {
  public:
   // `root_message` is the type of the messages outside of gRPC, with or without its package, and
   // may be empty. Options are skipped, and a field of a type that no file defines stays bytes.
-  // Returns an error with the number of the file and the line if a file is malformed.
+  // Returns an error with the name or number of the file and the line if a file is malformed.
   static Result<ProtoSchema> parse(const std::vector<std::string>& texts_of_proto_files,
-                                   const std::string& root_message);
+                                   const std::string& root_message,
+ const std::vector<std::string>& names = {});
 
   // Returns the type of the request or reply for a path such as "/raft.Raft/Vote". The type is
   // empty if the schema lacks it.

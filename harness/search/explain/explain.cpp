@@ -73,7 +73,7 @@ void find_schedule(const FailedRun& failed, Laboratory& laboratory, Original& or
       "{}: the run does not fail in the same way when it is repeated, so experiments cannot "
       "explain it; {}",
       failed.recorded.run.path().string(),
-      laboratory.trouble().empty() ? "has the program under test or faultline changed since?"
+      laboratory.trouble().empty() ? "`replay` shows whether its programs have changed"
                                    : printable(laboratory.trouble())));
 }
 

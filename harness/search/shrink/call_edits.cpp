@@ -54,7 +54,7 @@ std::vector<Draft> with_other_arguments(
 std::vector<Draft> with_fewer_references(const Draft& draft, const History& history) {
   api::LabelledAnswers answers;
   for (const Op& event : history) {
-    if (const auto call = api::CallOp::of(event)) answers[call->label] = call->answer;
+    if (const auto call = api::CallOp::of(event)) add_answer(*call, answers);
   }
   return with_other_arguments(draft, [&answers](const std::string& /*name*/, const Json& before) {
     Json arguments = before;

@@ -7,13 +7,16 @@
 #include <sstream>
 
 #include "harness/api/draw/lifetimes.hpp"
+#include "harness/api/draw/pool_values.hpp"
 #include "harness/api/grpc/grpc_transport.hpp"
 #include "harness/api/names.hpp"
 #include "harness/api/openapi/openapi_reader.hpp"
+#include "harness/api/pages.hpp"
 #include "harness/core/api_driver.hpp"
 #include "harness/core/errors.hpp"
 #include "harness/core/tools/closest_name.hpp"
 #include "harness/core/tools/utf8.hpp"
+#include "targets/engine/api/login_description.hpp"
 #include "targets/engine/api/operation_list.hpp"
 
 namespace faultline::folder {
@@ -33,6 +36,23 @@ std::string lines_joined(std::string text) {
   return text;
 }
 
+bool is_named(const api::Call& call, const std::string& pattern) {
+  return api::fits_pattern(pattern, call.name) || api::fits_pattern(pattern, call.route.path) ||
+         api::fits_pattern(pattern, call.route.method + " " + call.route.path);
+}
+
+// A description often names the port of some public server, which the nodes need not have. So this
+// returns the URL of the target that has `port`, or any URL that suits the API if that is 0.
+Url known_url(const TargetDescription& target, bool is_grpc, std::uint16_t port) {
+  for (const ClientDescription& client : target.clients) {
+    for (const auto& [function, call] : client.http) {
+      if (port == 0 ? (call.grpc != nullptr) == is_grpc : call.url.port == port) return call.url;
+    }
+  }
+  const Url& ready = (target.roles.empty() ? target.ready : target.roles.front().ready).asked.http;
+  return (port == 0 ? !is_grpc : ready.port == port) ? ready : Url();
+}
+
 class ApiReader {
  public:
   ApiReader(const DescriptionParts& parts, const TargetDescription& target)
@@ -45,9 +65,14 @@ class ApiReader {
     } else if (!read_file_of_long_form(place)) {
       const bool is_read =
           path_of(place).extension() == ".proto" ? read_proto(place, {}) : read_openapi(place);
-      if (is_read) complete(place);
+      if (is_read) {
+        find_login(api_);
+        find_cursors(api_);
+        complete(place);
+      }
     }
     api_.timeout = target_.timeouts.answer;
+    api_.tls_files = target_.tls;
     return std::move(api_);
   }
 
@@ -89,6 +114,7 @@ class ApiReader {
     if (read) {
       static_cast<api::Api&>(api_) = std::move(*read);
       fix_lifetimes(api_);
+      fill_patterns(api_);
     } else {
       place.refuse(read.error().message);
     }
@@ -116,6 +142,8 @@ class ApiReader {
     Fields fields(place, kApiForm);
     if (!place.value().is_object()) return;
     (void)fields.find("$schema");
+    parts_.add_secrets(names_of_secrets(Json{{"api", {{"login", place.value().value("login", Json())}}}}));
+    check_secrets(place, parts_);
     const auto openapi = fields.find("openapi");
     const auto proto = fields.find("proto");
     const auto operations = fields.find("operations");
@@ -140,7 +168,11 @@ class ApiReader {
     if (const auto failure = fields.find("failure")) read_failure(*failure);
     read_statuses(fields);
     read_comparison(fields);
+    read_credentials(fields, parts_, api_);
+    find_login(api_);
     read_selections(fields);
+    if (const auto pages = fields.find("pages")) read_pages(*pages);
+    if (!operations) find_cursors(api_);
     fields.refuse_unknown();
     complete(place);
   }
@@ -177,14 +209,24 @@ class ApiReader {
       if (const auto json = asking.find("json")) api_.leader.json = parts_.pointer(*json);
       asking.refuse_unknown();
     }
-    const auto headers = fields.find("headers");
-    if (!headers) return;
-    for (const auto& [name, value] : Fields(*headers, "an object of strings").all()) {
-      const std::string text = value.text("a string").value_or("");
-      if (name.empty() || name.find_first_of(" :") != std::string::npos ||
-          printable(name + text) != name + text)
-        value.refuse("a header needs a name without blanks, and a value on one line");
-      api_.headers.emplace_back(name, text);
+    if (const auto tls = fields.find("tls")) stated_tls_ = tls->flag();
+  }
+
+  void read_pages(const Place& place) {
+    constexpr const char* kForm = R"(false, or {"argument": "after", "next": "/last_id"})";
+    for (const auto& [name, how] : Fields(place, R"(an object such as {"listItems": false})").all()) {
+      for (api::Call* const call : calls_named(how, name)) {
+        call->has_pages = how.value() != Json(false);
+        if (!call->has_pages) continue;
+        Fields fields(how, kForm);
+        if (const auto argument = fields.need("argument", "the argument that takes the cursor")) {
+          const std::string text = argument->text("its name").value_or("");
+          call->cursor = text.starts_with('/') ? parts_.pointer(*argument) : api::pointer_step(text);
+        }
+        if (const auto next = fields.need("next", "the field of the answer that has the cursor"))
+          call->next_cursor = parts_.pointer(*next);
+        fields.refuse_unknown();
+      }
     }
   }
 
@@ -244,18 +286,25 @@ class ApiReader {
     std::vector<std::string> names;
     const auto fits = [&](const std::string& text) { return api::fits_pattern(pattern, text); };
     for (api::Call& call : api_.calls) {
-      const api::HttpRoute& route = call.route;
-      if (fits(call.name) || fits(route.path) || fits(route.method + " " + route.path))
-        found.push_back(&call);
+      if (is_named(call, pattern)) found.push_back(&call);
       names.push_back(call.name);
     }
-    if (!found.empty() || std::ranges::any_of(api_.unusable, fits, &api::UnusableCall::name))
+    if (!found.empty() || std::ranges::any_of(api_.unusable, fits, &api::UnusableCall::name) ||
+        (api_.login && is_named(api_.login->call, pattern)))
       return found;
     const std::string meant = closest_name(pattern, names);
     place.refuse(fmt::format("there is no call '{}'; {}", printable(pattern),
                              meant.empty() ? "a path or a field begins with '/'"
                                            : fmt::format("did you mean '{}'?", meant)));
     return found;
+  }
+
+  void admit_streams(const Place& read) {
+    std::erase_if(api_.unusable, [&](const api::UnusableCall& one) {
+      if (!one.as_a_read || !is_named(*one.as_a_read, api::bare_text(read.value()))) return false;
+      api_.calls.push_back(*one.as_a_read);
+      return true;
+    });
   }
 
   void read_selections(Fields& fields) {
@@ -267,6 +316,7 @@ class ApiReader {
       }
       return all;
     };
+    for (const Place& item : one_or_more(fields.find("reads"))) admit_streams(item);
     for (api::Call* const call : selected("reads")) call->is_read = true;
     for (api::Call* const call : selected("writes")) call->is_read = false;
     for (api::Call* const call : selected("waits")) call->may_wait = true;
@@ -281,16 +331,13 @@ class ApiReader {
     api_.calls = std::move(kept);
   }
 
-  // A description often names the port of some public server, which the nodes need not have.
-  std::uint16_t usual_port() const {
-    for (const ClientDescription& client : target_.clients) {
-      for (const auto& [function, call] : client.http) {
-        if ((call.grpc != nullptr) == (api_.proto != nullptr)) return call.url.port;
-      }
-    }
+  void find_port() {
+    const Url url = known_url(target_, api_.proto != nullptr, stated_port_);
     const Ready& ready = target_.roles.empty() ? target_.ready : target_.roles.front().ready;
-    if (!api_.proto && !ready.asked.http.empty()) return ready.asked.http.port;
-    return ready.port != 0 ? ready.port : api_.port;
+    for (const std::uint16_t port : {ready.port, url.port, stated_port_}) {
+      if (port != 0) api_.port = port;
+    }
+    api_.has_tls = stated_tls_.value_or(url.empty() ? parts_.has_tls() : url.has_tls);
   }
 
   void complete(const Place& place) {
@@ -304,7 +351,7 @@ class ApiReader {
           R"(no call is known to only read; name such calls in the long form: "reads": ["Get*"])");
     const auto of_program = count([](const api::Call& call) { return call.route.path.empty(); });
     if (of_program == 0) {
-      api_.port = stated_port_ != 0 ? stated_port_ : usual_port();
+      find_port();
       if (api_.port == 0)
         place.refuse(R"(the port is not known; add it in the long form: "port": 7000)");
       if (!api_.client.empty()) place.refuse("operations with 'http' need no 'client'");
@@ -319,10 +366,11 @@ class ApiReader {
       place.refuse("the operations need 'http', or a 'client' that is a program");
   }
 
-  const DescriptionParts& parts_;
+  DescriptionParts parts_;
   const TargetDescription& target_;
   ApiDescription api_;
   std::uint16_t stated_port_ = 0;
+  std::optional<bool> stated_tls_;
 };
 
 }  // namespace

@@ -20,23 +20,34 @@ Reply::Kind meaning_of_status(int status) {
   return status < 400 || status >= 499 || status == 408 ? unknown : refused;
 }
 
+// A follower that sends a write on names another host, and the same path.
+bool is_sent_to_other_node(const HttpAnswer& answer, const std::string& target) {
+  return answer.location.find("//") != std::string::npos && answer.location.ends_with(target);
+}
+
 class HttpTransport final : public api::Transport {
  public:
   HttpTransport(const ApiDescription& api, Environment& environment, NodeId node)
-      : api_(api), clock_(environment.clock()), requests_(environment), node_(node) {}
+      : api_(api), clock_(environment.clock()), requests_(environment, api.tls_files), node_(node) {}
+
+  void set_headers(api::Headers headers) override { headers_ = std::move(headers); }
 
   Task<Reply> send(const api::Call& call, const Json& arguments, Duration timeout) override {
     const api::EncodedRequest encoded = api::encode_request(api_.base, call.route, arguments);
     HttpRequest request{encoded.target, encoded.body, encoded.method, encoded.headers};
     request.headers.insert(request.headers.begin(), {"Accept", "application/json, */*;q=0.5"});
-    request.headers.insert(request.headers.end(), api_.headers.begin(), api_.headers.end());
+    for (auto [name, value] : headers_) {
+      const auto drawn = std::ranges::find(request.headers, name, &api::Headers::value_type::first);
+      if (name == "Cookie" && drawn != request.headers.end()) value += "; " + drawn->second;
+      request.headers.emplace_back(name, value);
+    }
     // Some followers redirect with 301 or 302. With another path, these may follow a success
     // instead.
     const std::function<bool(const HttpAnswer&)> follows = [&encoded](const HttpAnswer& one) {
       return one.status == 307 || one.status == 308 ||
              ((one.status == 301 || one.status == 302) && one.location.ends_with(encoded.target));
     };
-    NodePort server{node_, api_.port};
+    NodePort server{node_, api_.port, api_.has_tls};
     const HttpAnswer answer =
         co_await requests_.ask(server, request, clock_.now() + timeout, follows);
     Reply reply;
@@ -44,7 +55,11 @@ class HttpTransport final : public api::Transport {
     if (answer.kind == HttpAnswer::Kind::answered) {
       reply.kind = meaning_of_status(answer.status);
       reply.status = std::to_string(answer.status);
-      if (!answer.body.empty()) reply.body = api::body_of_answer(answer.body);
+      reply.headers = answer.headers;
+      if (!answer.body.empty()) reply.body = api::body_of_answer(answer.body, call.returns_stream);
+      // The result of a write is at that place (RFC 9110, 15.4.4).
+      if (answer.status == 303 && !call.is_read && !is_sent_to_other_node(answer, encoded.target))
+        reply.kind = Reply::Kind::done;
       // Many services name what they have created only in this header.
       const std::string place =
           answer.location.substr(0, answer.location.find_last_not_of('/') + 1);
@@ -56,6 +71,7 @@ class HttpTransport final : public api::Transport {
     } else {
       reply.status = answer.kind == HttpAnswer::Kind::lost ? "connection-lost" : kTimeout.name();
     }
+    if (answer.reason.starts_with("TLS")) reply.body = answer.reason;
     co_return reply;
   }
 
@@ -64,6 +80,7 @@ class HttpTransport final : public api::Transport {
   const Clock& clock_;
   NodeRequests requests_;
   const NodeId node_;
+  api::Headers headers_;
 };
 
 // See LineClientOptions::has_json_values. The program has its own timeout.
@@ -106,7 +123,7 @@ api::MakeTransport transports_of(const ApiDescription& api, Environment& environ
   return [&](NodeId node, int count) -> std::unique_ptr<api::Transport> {
     if (api.proto) {
       return api::make_grpc_transport(*environment.powers().launching, node, api.port, api.proto,
-                                      api.headers);
+                                      {}, api.has_tls ? api::Tls(api.tls_files) : std::nullopt);
     }
     if (api.client.empty()) return std::make_unique<HttpTransport>(api, environment, node);
     const Process process = node + count * target.layout(environment.size()).nodes_with_clients;

@@ -34,12 +34,13 @@ Task<Result<std::string>> ask_by_http(Asked asked, const Url& url, NodeId node) 
   const HttpRequest request{asked.places->fill(url.path, node), ""};
   const auto ask =
       asked.keeps_connection ? &QuestionConnections::ask_again : &QuestionConnections::ask_once;
-  HttpAnswer answer = co_await (asked.connections->*ask)(node, url.port, request, asked.timeout);
+  const NodePort server{node, url.port, url.has_tls};
+  HttpAnswer answer = co_await (asked.connections->*ask)(server, request, asked.timeout);
   const std::string fault = fault_in(answer);
   Result<std::string> result(boost::system::in_place_value, std::move(answer.body));
   if (!fault.empty()) {
     result = Error{
-        fmt::format("http://{}:{}{}: {}", launching.address(node), url.port, request.path, fault)};
+        fmt::format("{}://{}:{}{}: {}", url.has_tls ? "https" : "http", launching.address(node), url.port, request.path, fault)};
   }
   co_return result;
 }

@@ -31,6 +31,13 @@ Ability everything_on(std::string_view object, std::span<const KnownWorkload> wo
   return all;
 }
 
+bool needs_client_program(const Json& api) {
+  if (!api.contains("operations") || api.contains("client")) return false;
+  const Json& operations = api.at("operations");
+  return std::none_of(operations.begin(), operations.end(),
+                      [](const Json& one) { return one.contains("http"); });
+}
+
 class ClientReader {
  public:
   ClientReader(const DescriptionParts& parts, std::span<const KnownWorkload> workloads,
@@ -45,6 +52,8 @@ class ClientReader {
     if (served && served->value().is_object()) return read_each(fields, *served);
     const auto place = fields.need("client", "the command that runs a client, or {\"http\": ...}");
     const std::size_t client = place ? add(*place) : add_none();
+    has_client_of_api_ = has_api_ && target_.clients[client].http.empty() &&
+                         needs_client_program(fields.find("api")->value());
     if (!served) return serve_default(place, client);
     for (const Place& item : served->items(R"(names of workloads: ["register", "set"])")) {
       if (const auto name = item.text("the name of a workload")) serve(item, *name, client);
@@ -193,7 +202,9 @@ class ClientReader {
       const bool fits = std::ranges::all_of(
           workload.needs.functions, [&](Symbol function) { return needs_function(can, function); });
       if (!fits) continue;
-      target_.services.push_back({workload.name, client, can});
+      // The program was written for the calls of the API, and may know nothing of registers.
+      if (has_client_of_api_) target_.services.push_back({kApiWorkload});
+      target_.services.push_back({workload.name, client, can, has_client_of_api_});
       return;
     }
     if (place && place->value().is_object()) {
@@ -215,6 +226,7 @@ class ClientReader {
   const std::span<const KnownWorkload> workloads_;
   TargetDescription& target_;
   bool has_api_ = false;
+  bool has_client_of_api_ = false;
 };
 
 }  // namespace

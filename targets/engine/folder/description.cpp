@@ -227,6 +227,13 @@ Survival read_survival(const Place& place, const std::vector<Choice>& settings) 
   return survival;
 }
 
+void read_software(Fields& fields, const DescriptionParts& parts, TargetDescription& target) {
+  if (const auto packages = fields.find("packages"))
+    target.packages = packages->texts(R"(names of Debian packages: ["redis-server"])");
+  if (const auto version = fields.find("version"))
+    target.version = parts.command(*version, {"target", "version"});
+}
+
 TargetDescription read_target(const Place& all, const std::filesystem::path& folder,
                               std::span<const KnownWorkload> workloads, bool has_own_nodes) {
   TargetDescription target;
@@ -239,6 +246,11 @@ TargetDescription read_target(const Place& all, const std::filesystem::path& fol
   const auto install = fields.find("install");
   DescriptionParts parts(folder, target.settings, install.has_value());
   if (has_own_nodes) parts.expect_images();
+  parts.add_secrets(names_of_secrets(all.value()));
+  if (const auto tls = fields.find("tls"); tls && tls->value() != Json(false)) {
+    target.tls = read_tls(*tls, parts);
+    parts.expect_tls();
+  }
   read_images(fields, parts, target);
   read_lists(fields, parts, target);
   if (install) target.install = parts.command(*install, names_of_nodes());
@@ -268,12 +280,7 @@ TargetDescription read_target(const Place& all, const std::filesystem::path& fol
   }
   if (const auto one = fields.find("one_key")) target.has_one_key = one->flag().value_or(false);
   if (const auto name = fields.find("env")) target.usual_environment = read_environment(*name);
-  if (const auto packages = fields.find("packages")) {
-    target.packages = packages->texts(R"(names of Debian packages: ["redis-server"])");
-  }
-  if (const auto version = fields.find("version")) {
-    target.version = parts.command(*version, {"target", "version"});
-  }
+  read_software(fields, parts, target);
   read_versions(fields, parts, target);
   if (const auto members = fields.find("members"))
     target.members = read_members(*members, parts, target);

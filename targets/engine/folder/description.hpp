@@ -15,6 +15,7 @@
 #include <utility>
 #include <vector>
 
+#include "harness/api/tls_files.hpp"
 #include "harness/core/own_fault_power.hpp"
 #include "harness/core/result.hpp"
 #include "harness/core/stated_operations.hpp"
@@ -42,6 +43,7 @@ using Command = std::vector<Template>;  // the words; empty: there is none
 struct Url {  // of a node, http://{address}:PORT/...
   std::uint16_t port = 0;
   Template path;
+  bool has_tls = false;
   bool empty() const { return port == 0; }
 };
 
@@ -102,6 +104,13 @@ struct NodeList {
   bool leaves_out_own_node = false;
 };
 
+struct SetupStep {
+  Command command;
+  bool is_on_all = false;  // It runs on every node of its role, and not only on the first.
+  // The secrets that it prints, each with a JSON pointer. An empty one stands for all its output.
+  std::map<std::string, std::string> take = {};
+};
+
 // Says how a node is prepared, started and asked.
 struct NodeDescription {
   std::vector<std::pair<std::string, Template>> environment;
@@ -109,7 +118,7 @@ struct NodeDescription {
   std::string image;                                    // in which its programs run; empty: none
   std::vector<std::string> node_services;  // of a Compose file, whose replicas are the nodes
   Command start;
-  std::vector<Command> setup;
+  std::vector<SetupStep> setup;
   Ready ready;
   Question leader;
   Question contents;
@@ -195,6 +204,7 @@ struct Service {
   std::string workload;  // its name, or the object's
   std::size_t client = 0;
   Ability ability;
+  bool is_on_request = false;  // It is never chosen for the user.
 };
 
 // A workload that the file states, besides those that everybody has.
@@ -233,6 +243,7 @@ struct TargetDescription : NodeDescription {
   std::map<std::string, NodeList> lists;
   std::vector<Role> roles;  // There is at least one. Those with clients come first.
   Command install;
+  api::TlsFiles tls;
   std::vector<Template> shared;  // folders of this machine that nodes and clients may change
   Settable<bool> sync;           // All disks are synced when the cluster is up.
   bool states_sync = false;

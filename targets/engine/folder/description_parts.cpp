@@ -16,7 +16,6 @@ namespace faultline::folder {
 namespace {
 
 constexpr std::string_view kTargetPrefix = "{target}/";
-constexpr std::string_view kUrlPrefix = "http://{address}:";
 
 // A whole text that is a port; 0: it is none.
 std::uint16_t port_in(std::string_view text) {
@@ -93,7 +92,7 @@ const Names& names_of_nodes() {
 
 const Names& names_of_clients() {
   static const Names names{"target", "cache", "node",  "index",  "address", "addresses", "peers",
-                           "nodes",  "count", "first", "number", "role",    "list",      "version"};
+                           "nodes",  "count", "first", "number", "role",    "list",      "version", "secret"};
   return names;
 }
 
@@ -125,6 +124,11 @@ std::string DescriptionParts::wrong_with(const Placeholder& placeholder, const N
     Names lists;
     for (const auto& [known, list] : lists_) lists.push_back(known);
     return fmt::format("there is no list '{}' in 'lists'; there are: {}", argument, listed(lists));
+  }
+  if (name == "secret") {
+    if (std::ranges::count(secrets_, argument) > 0) return {};
+    return fmt::format("neither 'setup' nor the API's 'login' takes a secret '{}'; there are: {}",
+                       argument, listed(secrets_));
   }
   if (takes_role(name) && !argument.empty() && port_in(argument) == 0) {
     return wrong_with_role(argument);
@@ -252,8 +256,10 @@ Url DescriptionParts::url(const Place& place, const Names& names) const {
   const auto given = place.text("a URL such as http://{address}:7000/status");
   if (!given) return {};
   Url url;
-  if (given->starts_with(kUrlPrefix)) {
-    const std::string_view rest = std::string_view(*given).substr(kUrlPrefix.size());
+  url.has_tls = given->starts_with("https:");
+  const std::string prefix = url.has_tls ? "https://{address}:" : "http://{address}:";
+  if (given->starts_with(prefix)) {
+    const std::string_view rest = std::string_view(*given).substr(prefix.size());
     const std::size_t slash = std::min(rest.find('/'), rest.size());
     url.port = port_in(rest.substr(0, slash));
     const std::string path(rest.substr(slash));
@@ -261,8 +267,7 @@ Url DescriptionParts::url(const Place& place, const Names& names) const {
   }
   if (url.port == 0) {
     place.refuse(fmt::format(
-        "expected a URL of the node, {}PORT/...: https and other hosts are not supported",
-        kUrlPrefix));
+        "expected a URL of the node, {}PORT/...: other hosts are not supported", prefix));
   }
   if (given->find_first_of(" \t\r\n") != std::string::npos) {
     place.refuse("a URL must not contain spaces; write %20");

@@ -31,6 +31,10 @@ class DescriptionParts {
   // The programs that commands name are in images, so they are not looked for on this machine.
   void expect_images() { has_images_ = true; }
   bool has_images() const { return has_images_; }
+  void add_secrets(const Names& secrets) { secrets_ = with(secrets_, secrets); }
+  void expect_tls() { has_tls_ = true; }  // A port without a URL has it unless it says otherwise.
+  bool has_tls() const { return has_tls_; }
+  bool installs() const { return installs_; }
   void add_lists(std::map<std::string, NodeList> lists) { lists_ = std::move(lists); }
 
   // Each refuses what it cannot read, and then returns what is empty.
@@ -66,6 +70,8 @@ class DescriptionParts {
   bool has_images_ = false;
   Names node_files_;
   Names roles_;
+  Names secrets_;
+  bool has_tls_ = false;
   std::map<std::string, NodeList> lists_;
 };
 
@@ -77,6 +83,11 @@ void refuse_unfilled_placeholders(const Place& place);
 
 // Reads the field 'lists', and tells `parts` of them, of the roles and of the nodes' files.
 void read_lists(Fields& fields, DescriptionParts& parts, TargetDescription& description);
+
+// Returns the names that the steps of 'setup' and the login of 'api' take, in a whole description.
+Names names_of_secrets(const Json& target);
+std::vector<SetupStep> read_setup(const Place& place, const DescriptionParts& parts);
+api::TlsFiles read_tls(const Place& place, const DescriptionParts& parts);
 
 // Reads 'roles', 'nodes', and the fields of a NodeDescription. The description has its clients
 // already.

@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "harness/core/cluster_secrets.hpp"
 #include "harness/core/image_power.hpp"
 #include "harness/core/rng.hpp"
 #include "harness/core/test_commands.hpp"
@@ -40,6 +41,7 @@ class FolderTarget final : public Target, private VersionPower {
         client_(*client_for(description_, options_.workload, options_.needs)) {}
 
   Task<Result<void>> start(Environment& environment) override {
+    cluster_secrets() = {};
     Result<void> started = co_await start_nodes(environment);
     if (!started) {
       started = Error{started.error().message + advice_to_install(description_.packages)};
@@ -73,6 +75,7 @@ class FolderTarget final : public Target, private VersionPower {
       options.object = object_of_clients();
       options.op_timeout = options_.answer_timeout;
       options.last_request = last_request_;
+      options.tls = description_.tls;
       return make_http_client(environment, node, client_, *places_, std::move(options));
     }
     if (auto started = started_clients_.extract(process)) return std::move(started.mapped());
@@ -275,8 +278,9 @@ class FolderTarget final : public Target, private VersionPower {
       if (!brought) co_return brought;
     }
     const Asked nodes = asked(environment, options_.command_timeout);
+    const int early = has_setup(description_) ? nodes_before_secrets(nodes) : environment.size();
     Result<void> up = co_await write_files(options_, nodes);
-    if (up) up = co_await launch_nodes(options_, nodes);
+    if (up) up = co_await launch_nodes(options_, nodes, 0, early);
     if (up) up = co_await bring_up(environment);
     co_return up;
   }
@@ -306,10 +310,7 @@ class FolderTarget final : public Target, private VersionPower {
     const Asked nodes = asked(environment, options_.command_timeout);
     const Time begin = environment.clock().now();
     Result<void> up;  // named: g++ 12 takes the temporary for uninitialized
-    if (has_setup(description_)) {
-      up = co_await readiness_->wait_until(Readiness::Stage::listening, begin);
-      if (up) up = co_await run_setup(options_, nodes, begin + options_.start_timeout);
-    }
+    if (has_setup(description_)) up = co_await run_setup(options_, nodes, begin);
     if (up) up = co_await readiness_->wait_until(Readiness::Stage::up, begin);
     if (up && description_.sync.in(options_.settings)) up = co_await sync_disks(options_, nodes);
     co_return up;
@@ -326,7 +327,7 @@ class FolderTarget final : public Target, private VersionPower {
     places_.emplace(*environment.powers().launching, environment.size(), options_.folder,
                     options_.cache, options_.settings, &description_, options_.programs);
     question_clients_ = std::make_unique<QuestionClients>(environment, options_.answer_timeout);
-    question_connections_.emplace(*environment.powers().launching);
+    question_connections_.emplace(*environment.powers().launching, description_.tls);
     readiness_.emplace(options_, asked(environment, options_.command_timeout));
     Asked for_leader = asked(environment, options_.status_timeout);
     for_leader.keeps_connection = options_.is_lean;

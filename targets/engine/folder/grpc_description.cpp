@@ -33,6 +33,8 @@ GrpcService::GrpcService(Fields& fields, const DescriptionParts& parts) {
   if (const auto port = fields.need("port", "the port on which the nodes serve gRPC")) {
     port_ = static_cast<std::uint16_t>(port->whole(1, 65535).value_or(0));
   }
+  const auto tls = fields.find("tls");
+  has_tls_ = tls ? tls->flag().value_or(false) : parts.has_tls();
   const auto place = fields.need("proto", "the .proto file of the service");
   const auto files = proto_paths(place, parts);
   const auto imports = proto_paths(fields.find("imports"), parts);
@@ -45,7 +47,7 @@ GrpcService::GrpcService(Fields& fields, const DescriptionParts& parts) {
 }
 
 bool GrpcService::is_own_field(const std::string& name) {
-  return name == "proto" || name == "imports" || name == "port";
+  return name == "proto" || name == "imports" || name == "port" || name == "tls";
 }
 
 void GrpcService::read_method(const Place& place, HttpCall& call) const {
@@ -58,12 +60,13 @@ void GrpcService::read_method(const Place& place, HttpCall& call) const {
     std::string full = method.route.path;
     std::ranges::replace(full, '/', '.');
     if (name->size() < method.name.size() || !full.ends_with("." + *name)) continue;
-    call.url = {port_, Template(method.route.path)};
+    if (method.returns_stream) return place.refuse("it cannot be called, since it returns a stream");
+    call.url = {port_, Template(method.route.path), has_tls_};
     call.grpc = proto_.files;
     return;
   }
   for (const api::UnusableCall& method : proto_.api.unusable) {
-    if (method.name == *name) return place.refuse("it cannot be called, since " + method.why);
+    if (method.name == *name) return place.refuse("it cannot be called, since " + method.why.substr(0, method.why.find(';')));
   }
   place.refuse(fmt::format("there is no such method; there are: {}", fmt::join(names, ", ")));
 }

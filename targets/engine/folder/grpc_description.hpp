@@ -22,6 +22,7 @@ class GrpcService {
  private:
   api::ProtoApi proto_;
   std::uint16_t port_ = 0;
+  bool has_tls_ = false;
 };
 
 // Each refuses the place if it does not fit the call's gRPC method, and does nothing without one.

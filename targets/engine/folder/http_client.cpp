@@ -7,6 +7,7 @@
 #include <string_view>
 #include <utility>
 
+#include "harness/core/tools/utf8.hpp"
 #include "targets/engine/folder/grpc_calls.hpp"
 #include "targets/engine/folder/http_outcome.hpp"
 #include "targets/engine/folder/value_text.hpp"
@@ -83,7 +84,7 @@ class HttpClient final : public Client {
   }
 
   Task<HttpAnswer> ask_node(NodeId node, const HttpCall& call, HttpRequest request, Time deadline) {
-    NodePort server{node, call.url.port};
+    NodePort server{node, call.url.port, call.url.has_tls};
     const std::function<bool(const HttpAnswer&)> follows = [&call](const HttpAnswer& one) {
       const int status = one.status;
       return (status == 307 || status == 308) && !call.fail.contains(status) &&
@@ -119,8 +120,13 @@ class HttpClient final : public Client {
     request_id_ = last = std::max(last + 1, environment_.clock().now() / kMicrosecond);
     const Template::Fill value = values_of(op, taken);
     HttpRequest request{call.url.path.fill(value), call.body.fill(value), call.method};
+    // A token must arrive as it is, also with a '=' in it.
+    const auto in_header = [&](const Placeholder& placeholder, Quoting quoting) {
+      return placeholder.name == "secret" ? printable(value(placeholder, Quoting::none))
+                                          : value(placeholder, quoting);
+    };
     for (const auto& [name, text] : call.headers) {
-      request.headers.emplace_back(name, text.fill(value));
+      request.headers.emplace_back(name, text.fill(in_header));
     }
     return request;
   }
@@ -128,7 +134,8 @@ class HttpClient final : public Client {
   api::GrpcConnection& grpc_connection_to(const NodePort& server, const HttpCall& call) {
     const auto entry =
         grpc_connections_.try_emplace(server, launching_, server.node, server.port, call.grpc,
-                                      api::BytesAs::text, options_.connect_timeout);
+                                      api::BytesAs::text, options_.connect_timeout,
+ server.has_tls ? api::Tls(options_.tls) : std::nullopt);
     return entry.first->second;
   }
 
@@ -139,7 +146,7 @@ class HttpClient final : public Client {
   const Places places_;
   const HttpClientOptions options_;
   std::int64_t request_id_ = 0;
-  NodeRequests requests_{environment_, options_.connect_timeout};
+  NodeRequests requests_{environment_, options_.tls, options_.connect_timeout};
   std::map<NodePort, api::GrpcConnection> grpc_connections_;
 };
 

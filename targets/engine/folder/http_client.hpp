@@ -20,6 +20,7 @@ struct HttpClientOptions {
   Duration connect_timeout = 500 * kMillisecond;  // for a connection to be made
   // The latest value of {request}. All clients of a cluster must share it.
   std::shared_ptr<std::int64_t> last_request = std::make_shared<std::int64_t>(0);
+  api::TlsFiles tls = {};
 };
 
 // The description must outlive it, too.

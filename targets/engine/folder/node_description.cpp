@@ -159,7 +159,7 @@ class NodeReader {
     }
     if (const auto found = fields.find("environment")) read_environment(*found, node);
     if (const auto found = fields.find("files")) read_files(*found, node);
-    if (const auto found = fields.find("setup")) node.setup = read_setup(*found);
+    if (const auto found = fields.find("setup")) node.setup = read_setup(*found, parts_);
     if (const auto found = fields.find("ready")) node.ready = read_ready(*found);
     if (const auto found = fields.find("leader")) node.leader = read_leader(*found);
     if (const auto found = fields.find("contents")) node.contents = read_contents(*found);
@@ -187,7 +187,10 @@ class NodeReader {
         source.refuse(
             "the name of a file cannot have placeholders; its template goes after the colon");
       }
-      put(node.files, name, parts_.text(source, read_template(source), names_));
+      const Template text = parts_.text(source, read_template(source), names_);
+      if (uses_placeholder({text}, "secret"))
+        source.refuse("it is written before any secret exists; pass those in 'environment'");
+      put(node.files, name, text);
     }
   }
 
@@ -212,18 +215,6 @@ class NodeReader {
     if (text.str().find('\0') == std::string::npos) return text.str();
     place.refuse(name + " contains zero bytes, like UTF-16; save it as UTF-8");
     return {};
-  }
-
-  std::vector<Command> read_setup(const Place& place) const {
-    const Json& json = place.value();
-    if (!json.is_array() || json.empty() || !json.front().is_array()) {
-      return {parts_.command(place, names_)};
-    }
-    std::vector<Command> commands;
-    for (const Place& item : place.items("commands")) {
-      commands.push_back(parts_.command(item, names_));
-    }
-    return commands;
   }
 
   Ready read_ready(const Place& place) const {

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <cassert>
 
+#include "harness/core/cluster_secrets.hpp"
 #include "harness/core/image_power.hpp"
 #include "harness/core/tools/assertion_files.hpp"
 #include "targets/engine/folder/roles.hpp"
@@ -60,8 +61,8 @@ int Places::first_number() const {
   if (description_ == nullptr) return 1;
   const Role& role = role_of(0);
   std::vector<Template> texts = role.start;
-  for (const Command& command : role.setup)
-    texts.insert(texts.end(), command.begin(), command.end());
+  for (const SetupStep& step : role.setup)
+    texts.insert(texts.end(), step.command.begin(), step.command.end());
   for (const auto& [name, text] : role.environment) texts.push_back(text);
   for (const auto& [path, text] : role.files) texts.push_back(text);
   for (const auto& [name, list] : description_->lists)
@@ -89,6 +90,10 @@ Value Places::value_of(const Placeholder& placeholder, NodeId node) const {
   if (name == "peers") return addresses(argument, node);
   if (name == "data") return launching_.directory(node);
   if (name == "version") return version_of(node);
+  if (name == "secret") {
+    const SecretValues& known = cluster_secrets().latest;
+    return known.contains(argument) ? known.at(argument) : "";
+  }
   if (name == "list") {
     const NodeList& list = description_->lists.at(argument);
     return fmt::format("{}", fmt::join(items_of(list, node), list.separator));
@@ -167,6 +172,16 @@ std::vector<std::string> Places::start_command(NodeId node) const {
   const std::vector<std::string> argv = with_programs(fill(start, node), node);
   words.insert(words.end(), argv.begin(), argv.end());
   return with_assertion_file(std::move(words));
+}
+
+bool Places::starts_with_secret(NodeId node) const {
+  Command words = role_of(node).start;
+  for (const auto& [name, value] : role_of(node).environment) words.push_back(value);
+  if (const std::optional<Bootstrap>& bootstrap = description_->bootstrap) {
+    const Command& more = node == 0 ? bootstrap->first : bootstrap->others;
+    words.insert(words.end(), more.begin(), more.end());
+  }
+  return uses_placeholder(words, "secret");
 }
 
 ProgramStart Places::on_node(std::vector<std::string> argv, NodeId node) const {

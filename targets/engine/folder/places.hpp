@@ -51,6 +51,7 @@ class Places {
 
   // Returns the command line that starts the node's program.
   std::vector<std::string> start_command(NodeId node) const;
+  bool starts_with_secret(NodeId node) const;  // in that line, or among its variables
   // Returns how `argv` is run on the node: with the node's variables and the target's programs.
   ProgramStart on_node(std::vector<std::string> argv, NodeId node) const;
   // Returns the command line of a client of the node. It finds the target's programs.

@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "harness/core/cluster_secrets.hpp"
 #include "harness/core/disk_power.hpp"
 #include "harness/core/image_power.hpp"
 #include "harness/core/tools/all_of.hpp"
@@ -27,6 +28,7 @@ struct Step {
   NodeId node = 0;
   ProgramStart start;
   Duration timeout = 0;
+  std::map<std::string, std::string> take = {};  // as in SetupStep
 };
 
 struct StepEnd {
@@ -37,6 +39,19 @@ struct StepEnd {
 Step step_of(std::string what, NodeId node, ProgramStart start, Duration timeout) {
   start.label = node_name(node);
   return {std::move(what), node, std::move(start), timeout};
+}
+
+// Returns what is wrong with the output, or an empty text. It is not quoted, since it has secrets.
+std::string take_secrets(const Step& step, const std::string& output) {
+  for (const auto& [name, pointer] : step.take) {
+    const std::optional<std::string> value = part_of_answer(output, pointer);
+    if (!value) {
+      return fmt::format("has printed {} for the secret '{}'",
+                         pointer.empty() ? "nothing" : "no JSON with " + pointer, name);
+    }
+    cluster_secrets().set(name, *value);
+  }
+  return "";
 }
 
 Task<StepEnd> run_step(const FolderOptions& options, Environment& environment, Step step) {
@@ -56,6 +71,8 @@ Task<StepEnd> run_step(const FolderOptions& options, Environment& environment, S
     end.failure = fmt::format("{} exited with status {}\n{}{}", where, finished->status,
                               finished->output, finished->errors);
     end.cannot_run = finished->status == kNotExecutable || finished->status == kNotFound;
+  } else if (const std::string wrong = take_secrets(step, finished->output); !wrong.empty()) {
+    end = {fmt::format("{} {}", where, wrong), true};
   }
   co_return end;
 }
@@ -141,13 +158,22 @@ Task<Result<void>> write_files(const FolderOptions& options, Asked asked) {
   co_return done;
 }
 
-Task<Result<void>> launch_nodes(const FolderOptions& options, Asked asked) {
+int nodes_before_secrets(Asked asked) {
+  NodeId node = 1;
+  const bool is_ours = !asked.environment->powers().launching->has_own_programs();
+  while (node < asked.environment->size() && !(is_ours && asked.places->starts_with_secret(node)))
+    ++node;
+  return node;
+}
+
+Task<Result<void>> launch_nodes(const FolderOptions& options, Asked asked, NodeId first,
+                                NodeId end) {
   Environment& environment = *asked.environment;
   const Readiness readiness(options, asked);
   const Readiness::Stage stage =
       has_setup(options.description) ? Readiness::Stage::listening : Readiness::Stage::up;
   Result<void> done;
-  for (NodeId node = 0; done && node < environment.size(); ++node) {
+  for (NodeId node = first; done && node < end; ++node) {
     if (node > 0 && options.description.bootstrap)
       done = co_await readiness.wait_for_first(node, stage, environment.clock().now());
     if (!done) break;
@@ -157,26 +183,70 @@ Task<Result<void>> launch_nodes(const FolderOptions& options, Asked asked) {
   co_return done;
 }
 
-Task<Result<void>> run_setup(const FolderOptions& options, Asked asked, Time deadline) {
-  std::vector<Step> steps;
-  const auto add = [&](const std::vector<Command>& commands, NodeId node) {
-    for (const Command& command : commands) {
-      ProgramStart start = asked.places->on_node(asked.places->fill(command, node), node);
-      start.log = "setup.log";
-      steps.push_back(step_of("setup", node, std::move(start), 0));
+namespace {
+
+// The first node has begun without the secrets, and its restarts must have them.
+Task<Result<void>> launch_with_secrets(const FolderOptions& options, Asked asked, Time begin) {
+  Environment& environment = *asked.environment;
+  Result<void> done;  // named: as above
+  if (asked.places->starts_with_secret(0) && !environment.powers().launching->has_own_programs()) {
+    done = co_await sync_disks(options, asked);
+    if (!done) co_return done;
+    environment.powers().processes->kill(0);
+    done = co_await environment.settled();
+    if (done) done = co_await launch_nodes(options, asked, 0, 1);
+  }
+  const NodeId first = nodes_before_secrets(asked);
+  if (done) done = co_await launch_nodes(options, asked, first, environment.size());
+  const Readiness readiness(options, asked);
+  if (done) done = co_await readiness.wait_until(Readiness::Stage::listening, begin);
+  co_return done;
+}
+
+// Returns each step with its node.
+std::vector<std::pair<const SetupStep*, NodeId>> setup_of(const TargetDescription& target,
+                                                          const Places& places) {
+  std::vector<std::pair<const SetupStep*, NodeId>> all;
+  const auto add = [&](const std::vector<SetupStep>& steps, const std::string& role) {
+    for (const SetupStep& step : steps) {
+      for (const NodeId node : places.nodes_of(role)) {
+        all.emplace_back(&step, node);
+        if (!step.is_on_all) break;
+      }
     }
   };
   // The others mostly depend on the roles without clients, which come last in the description.
   for (const bool has_clients : {false, true}) {
-    for (const Role& role : options.description.roles) {
-      if (role.has_clients == has_clients)
-        add(role.setup, asked.places->nodes_of(role.name).front());
+    for (const Role& role : target.roles) {
+      if (role.has_clients == has_clients) add(role.setup, role.name);
     }
   }
-  add(options.description.setup, 0);
-  Result<void> done;  // named: as above
-  for (std::size_t i = 0; done && i < steps.size(); ++i) {
-    done = co_await run_until_it_succeeds(options, *asked.environment, steps[i], deadline);
+  add(target.setup, "");
+  return all;
+}
+
+}  // namespace
+
+Task<Result<void>> run_setup(const FolderOptions& options, Asked asked, Time begin) {
+  const auto steps = setup_of(options.description, *asked.places);
+  const int early = nodes_before_secrets(asked);
+  const bool has_late_nodes =
+      early < asked.environment->size() || asked.places->starts_with_secret(0);
+  const auto takes = [](const auto& one) { return !one.first->take.empty(); };
+  const auto with_secrets = std::find_if(steps.rbegin(), steps.rend(), takes).base();
+  const Readiness readiness(options, asked);
+  Result<void> done = co_await readiness.wait_for_first(early, Readiness::Stage::listening, begin);
+  for (auto next = steps.begin(); done; ++next) {
+    if (next == with_secrets && has_late_nodes)
+      done = co_await launch_with_secrets(options, asked, begin);
+    if (!done || next == steps.end()) break;
+    const auto [own, node] = *next;
+    Step step = step_of("setup", node,
+                        asked.places->on_node(asked.places->fill(own->command, node), node), 0);
+    step.start.log = "setup.log";
+    step.take = own->take;
+    const Time deadline = begin + options.start_timeout;
+    done = co_await run_until_it_succeeds(options, *asked.environment, step, deadline);
   }
   co_return done;
 }

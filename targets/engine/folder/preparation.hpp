@@ -14,12 +14,17 @@ Task<Result<void>> install_on_nodes(const FolderOptions& options, Asked asked);
 // Writes each node's configuration files, so that they survive a power failure.
 Task<Result<void>> write_files(const FolderOptions& options, Asked asked);
 
-// Starts all nodes. With 'bootstrap', each one waits until those before it are ready.
-Task<Result<void>> launch_nodes(const FolderOptions& options, Asked asked);
+// Returns the number of nodes that start before the setup. The next one needs a secret from it.
+int nodes_before_secrets(Asked asked);
 
-// Runs the 'setup' of each role and then that of the target. A command that fails is tried again
-// until `deadline`, since a node that listens may not be able to work yet.
-Task<Result<void>> run_setup(const FolderOptions& options, Asked asked, Time deadline);
+// Starts the nodes from `first` up to `end`. With 'bootstrap', each one waits until those before it
+// are ready.
+Task<Result<void>> launch_nodes(const FolderOptions& options, Asked asked, NodeId first, NodeId end);
+
+// Waits until the nodes listen, and runs the 'setup' of each role and then that of the target. It
+// starts the remaining nodes once it has all secrets. A command that fails is tried again until the
+// time for a start that began at `begin` is up, since a node that listens may not work yet.
+Task<Result<void>> run_setup(const FolderOptions& options, Asked asked, Time begin);
 
 // Makes all that the nodes have written durable. It does nothing where the power cannot fail.
 Task<Result<void>> sync_disks(const FolderOptions& options, Asked asked);

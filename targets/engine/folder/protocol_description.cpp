@@ -13,6 +13,7 @@
 #include "harness/core/tools/utf8.hpp"
 #include "harness/messages/field_names.hpp"
 #include "harness/messages/wire/proto_schema.hpp"
+#include "harness/proto/proto_text.hpp"
 #include "targets/engine/folder/mapped_messages.hpp"
 
 namespace faultline::folder {
@@ -48,15 +49,12 @@ void read_schema(const Place& place, std::vector<std::string> files, const std::
   std::vector<std::string> texts;
   for (std::string& file : files) {
     if (file.starts_with("{target}/")) file.erase(0, file.find('/') + 1);
-    std::error_code error;
-    if (std::filesystem::file_size(folder / file, error) > kMaxBytes) {
-      return place.refuse(
-          fmt::format("{} {}", printable(file), error ? "cannot be read" : "is larger than 4 MB"));
-    }
-    texts.push_back((std::ostringstream() << std::ifstream(folder / file).rdbuf()).str());
+    Result<std::string> text = read_proto_text(folder / file, kMaxBytes);
+    if (!text) return place.refuse(printable(text.error().message));
+    texts.push_back(std::move(*text));
   }
   if (texts.empty() && root.empty()) return;
-  Result<messages::ProtoSchema> schema = messages::ProtoSchema::parse(texts, root);
+  Result<messages::ProtoSchema> schema = messages::ProtoSchema::parse(texts, root, files);
   if (schema) {
     mapping.schema = std::make_shared<const messages::ProtoSchema>(std::move(*schema));
     return;

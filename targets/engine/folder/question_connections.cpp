@@ -2,31 +2,36 @@
 
 namespace faultline::folder {
 
-Task<HttpAnswer> QuestionConnections::ask_once(NodeId node, std::uint16_t port, HttpRequest request,
+std::unique_ptr<HttpConnection> QuestionConnections::connection_to(NodePort server) const {
+  return std::make_unique<HttpConnection>(launching_, server.node, server.port,
+                                          server.has_tls ? api::Tls(tls_) : std::nullopt);
+}
+
+Task<HttpAnswer> QuestionConnections::ask_once(NodePort server, HttpRequest request,
                                                Duration timeout) {
-  ports_[{node, port}].idle.reset();
-  HttpConnection connection(launching_, node, port);
+  ports_[server].idle.reset();
+  const std::unique_ptr<HttpConnection> connection = connection_to(server);
   const HttpTimeouts timeouts{timeout, timeout};
-  HttpAnswer answer = co_await connection.ask(std::move(request), timeouts);
+  HttpAnswer answer = co_await connection->ask(std::move(request), timeouts);
   co_return answer;
 }
 
-Task<HttpAnswer> QuestionConnections::ask_again(NodeId node, std::uint16_t port,
+Task<HttpAnswer> QuestionConnections::ask_again(NodePort server,
                                                 HttpRequest request, Duration timeout) {
   using Kind = HttpAnswer::Kind;
   constexpr HttpTimeouts kOfProbe{250 * kMillisecond, 250 * kMillisecond};
   const HttpTimeouts timeouts{timeout, timeout};
-  Port& known = ports_[{node, port}];
+  Port& known = ports_[server];
   std::unique_ptr<HttpConnection> connection = std::move(known.idle);
   const bool was_kept = connection != nullptr;
-  if (!was_kept) connection = std::make_unique<HttpConnection>(launching_, node, port);
+  if (!was_kept) connection = connection_to(server);
   HttpAnswer answer = co_await connection->ask(request, timeouts);
   // A host that has lost power resets the old connection only when it is used.
   if (was_kept && answer.kind == Kind::lost) answer = co_await connection->ask(request, timeouts);
   if (!connection->is_open()) co_return answer;
   if (!known.serves_several) {
-    HttpConnection second(launching_, node, port);
-    const HttpAnswer beside = co_await second.ask(request, kOfProbe);
+    const std::unique_ptr<HttpConnection> second = connection_to(server);
+    const HttpAnswer beside = co_await second->ask(request, kOfProbe);
     known.serves_several = beside.kind == Kind::answered;
   }
   if (*known.serves_several) known.idle = std::move(connection);

@@ -9,20 +9,21 @@
 #include <optional>
 #include <utility>
 
-#include "targets/engine/http_connection.hpp"
+#include "targets/engine/node_requests.hpp"
 
 namespace faultline::folder {
 
 class QuestionConnections {
  public:
-  explicit QuestionConnections(LaunchingPower& launching) : launching_(launching) {}
+  explicit QuestionConnections(LaunchingPower& launching, api::TlsFiles tls = {})
+      : launching_(launching), tls_(std::move(tls)) {}
 
   // Asks on a new connection, which shows that the node still accepts one. The server may have no
   // thread to spare, so the idle connection is closed first.
-  Task<HttpAnswer> ask_once(NodeId node, std::uint16_t port, HttpRequest request, Duration timeout);
+  Task<HttpAnswer> ask_once(NodePort server, HttpRequest request, Duration timeout);
   // Asks on the idle connection if there is one, and leaves one open. The request may be sent
   // twice.
-  Task<HttpAnswer> ask_again(NodeId node, std::uint16_t port, HttpRequest request,
+  Task<HttpAnswer> ask_again(NodePort server, HttpRequest request,
                              Duration timeout);
 
  private:
@@ -33,8 +34,11 @@ class QuestionConnections {
     std::optional<bool> serves_several;
   };
 
+  std::unique_ptr<HttpConnection> connection_to(NodePort server) const;
+
   LaunchingPower& launching_;
-  std::map<std::pair<NodeId, std::uint16_t>, Port> ports_;
+  const api::TlsFiles tls_;
+  std::map<NodePort, Port> ports_;
 };
 
 }  // namespace faultline::folder

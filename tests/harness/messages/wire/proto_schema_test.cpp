@@ -85,11 +85,11 @@ TEST(ProtoSchema, ToleratesWhatItDoesNotNeed) {
 
 TEST(ProtoSchema, SaysWhatIsWrong) {
   EXPECT_EQ(ProtoSchema::parse({"message A {\n int32 a 1; }"}, "").error().message,
-            ".proto file 1, line 2: Missing field number");
+            ".proto file 1:2: Missing field number");
   std::string nested;
   for (int i = 0; i < 100'000; ++i) nested += "message A {";
   EXPECT_EQ(ProtoSchema::parse({nested}, "").error().message,
-            ".proto file 1, line 1: it is nested too deeply");
+            ".proto file 1:1: it is nested more than 30 deep");
   EXPECT_EQ(ProtoSchema::parse({kRaftProto}, "Hidden").error().message,
             "the .proto files define no message Hidden");
   const std::string text = kRaftProto;

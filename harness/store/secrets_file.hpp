@@ -1,0 +1,26 @@
+// SecretsFile: keeps the cluster's secrets in a run's folder, where `export` learns of them.
+#pragma once
+
+#include <filesystem>
+#include <fstream>
+
+#include "harness/core/cluster_secrets.hpp"
+#include "harness/json/json_value.hpp"
+
+namespace faultline {
+
+class SecretsFile {
+ public:
+  // Writes the file if there are new secrets. A log may have them from that moment on.
+  void keep_in(const std::filesystem::path& folder) {
+    const auto& names = cluster_secrets().names;
+    if (std::exchange(written_, names.size()) == names.size()) return;
+    std::ofstream(folder / kSecretsFile)
+        << Json(names).dump(1, ' ', false, Json::error_handler_t::replace) << '\n';
+  }
+
+ private:
+  std::size_t written_ = 0;
+};
+
+}  // namespace faultline
