@@ -29,7 +29,7 @@ bool NodeRequests::follow(std::string_view location, NodePort& server, HttpReque
     request.path = location;
     return true;
   }
-  const bool has_tls = location.starts_with("https://");
+  const bool has_tls = server.has_tls && location.starts_with("https://");
   if (!has_tls && !location.starts_with("http://")) return false;
   location.remove_prefix(location.find("//") + 2);
   const std::string_view authority = location.substr(0, location.find('/'));

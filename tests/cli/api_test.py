@@ -103,7 +103,8 @@ class Api(ScratchTarget):
                   '4, self.serve, ["DELETE", "/tickets/" + key, {}]).start()\n')
         steps = OPEN + "- compare\n- await: 5s\n- compare"
         # The only ticket expires, so no data are left that could be compared.
-        self.assertIn("UNKNOWN: no compared read", self.play(steps, FIXED + " --no-all-lead", 2))
+        self.assertRegex(self.play(steps, FIXED + " --no-all-lead", 2),
+                         "UNKNOWN: no (compared read|answers were compared)")
         self.edit("target.json", '"fail"', '"data": ["findTickets"], "fail"')
         self.assertRegex(self.play(steps, code=1), "INVALID: findTickets .* later")
 

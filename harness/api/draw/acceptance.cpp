@@ -80,7 +80,7 @@ std::uint32_t Acceptance::eighths_for(const std::string& field, const std::strin
   const auto names_it = [&field](const std::string& refusal) {
     return names_argument(refusal, field.substr(field.rfind('/') + 1));
   };
-  return std::ranges::any_of(refusals->second, names_it) ? std::max(usual, 6U) : usual;
+  return std::ranges::any_of(refusals->second, names_it) ? std::max(usual, 7U) : usual;
 }
 
 }  // namespace faultline::api

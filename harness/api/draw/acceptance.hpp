@@ -36,6 +36,8 @@ class Acceptance {
   static std::string of_value(const Json& literal);
   static std::string of_state(const std::string& last_write) { return "after " + last_write; }
 
+  static constexpr const char* kAnyWrite = "*";  // a field that stands for all arguments of writes
+
   // `field` is an argument such as "put /body/size", or "put " for the call as a whole.
   void count(const std::string& field, const std::string& choice, bool is_accepted);
   Tries of(const std::string& field, const std::string& choice = kPresent) const;

@@ -300,11 +300,21 @@ class ArgumentDrawer {
     return shape.format == "byte" ? base64_encode(text) : text;
   }
 
+  // The two accounts of a transfer should differ, and so should the items of a list.
+  void drop_used(const Slot& slot, decltype(Candidates::by_age)& candidates) const {
+    for (auto& [age, values] : candidates) {
+      std::erase_if(values,
+                    [&](const KnownValue* one) { return used_.contains({one->thing, slot.parent}); });
+    }
+    std::erase_if(candidates, [](const auto& one) { return one.second.empty(); });
+  }
+
   // Only the system knows its ids, so those are nearly always reused. A name from the pool is often
   // drawn again instead, or else calls would create nothing new.
   Json reused(const Shape& shape, const Slot& slot, Json fresh) {
-    const Candidates found = candidates_for(call_, shape, slot, memory_, Rng(shapes_rng_.next()));
-    const auto& candidates = found.by_age;
+    Candidates found = candidates_for(call_, shape, slot, memory_, Rng(shapes_rng_.next()));
+    auto& candidates = found.by_age;
+    if (anchor_ && shape.kind != ShapeKind::answer && rng_.chance(7, 8)) drop_used(slot, candidates);
     if (candidates.empty()) return fresh;
     const bool is_listed = shape.kind == ShapeKind::constant || shape.format == "range" ||
                            (shape.kind == ShapeKind::integer && shape.max && *shape.max <= 1'000);
@@ -326,6 +336,7 @@ class ArgumentDrawer {
     // A long value that merely fits a range of small ones is still an id.
     const bool is_id = shape.kind != ShapeKind::constant && bare_text(known.value).size() > 6;
     const bool is_literal = (is_ours && !is_id) || known.reference.empty();
+    if (!known.thing.empty()) used_.emplace(known.thing, slot.parent);
     if (slot.is_in_text) return known.value;
     return is_literal ? as_literal(known.value) : Json(known.reference);
   }
@@ -341,6 +352,7 @@ class ArgumentDrawer {
   Rng shapes_rng_{0};
   int parts_ = 0;
   std::vector<std::pair<Slot, ShapeId>> members_;  // that were drawn outside of lists and maps
+  std::set<std::pair<std::string, std::string>> used_;  // things, each with the field above it
   std::map<std::size_t, int> scores_;  // by age: how many ids that exchange could supply
   std::optional<std::size_t> anchor_;  // The first pass has none.
 };
@@ -354,7 +366,7 @@ Json draw_arguments(const TestedApi& api, const Call& call, const Memory& memory
   // Many descriptions do not say which fields are needed, and proto3 cannot.
   const Tries tries = memory.acceptance().of(call.name + " ");
   const bool is_stuck = tries.accepted == 0 && tries.sent > 0;
-  if (is_stuck) shares = {0, 0, 2, 4, 6, 8};
+  if (is_stuck) shares = {0, 0, 2, 6, 8, 8};
   const std::uint32_t eighths = optionals == Optionals::none ? 0 : rng.pick(shares);
   return ArgumentDrawer(api, call, memory, rng, eighths, number, payloads).draw();
 }

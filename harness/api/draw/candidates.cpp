@@ -4,6 +4,7 @@
 #include <set>
 
 #include "harness/api/draw/allowed_values.hpp"
+#include "harness/core/tools/trimmed.hpp"
 
 namespace faultline::api {
 namespace {
@@ -22,6 +23,17 @@ constexpr std::int64_t kRefusalsBeforeTrying = 3;
 bool ends_like_id(const std::string& name) {
   const std::vector<std::string> words = words_in(name);
   return !words.empty() && is_identifier(words.back());
+}
+
+std::string as_word(const std::string& name) {
+  return std::string(trimmed(as_words(name)));
+}
+
+// A sentence or a time such as "2026-01-01T00:00:19Z" names nothing.
+bool may_be_key(const Json& sample) {
+  const std::string text = sample.is_string() ? sample.get<std::string>() : " ";
+  const bool is_date = text.size() >= 10 && text[4] == '-' && text[7] == '-';
+  return text.find(' ') == std::string::npos && !is_date;
 }
 
 class CandidateFinder {
@@ -56,7 +68,7 @@ class CandidateFinder {
     }
     const Tries own = acceptance_.of(slot_.field, Acceptance::kLiteral);
     candidates.are_spared = (!is_blind && own.accepted > 0 && own.odds() > 3 * best) ||
-                            (is_deletion(call_) && are_few_left(candidates));
+                            ((is_deletion(call_) || is_final(call_.name)) && are_few_left(candidates));
     return candidates;
   }
 
@@ -67,6 +79,13 @@ class CandidateFinder {
     return memory_.exchanges()[place.first].values[place.second];
   }
 
+  // After such a write, as after one that closes an account, all writes refuse the thing.
+  bool is_final(const std::string& write) const {
+    constexpr std::int64_t kMinTries = 6;
+    const Tries later = acceptance_.of(Acceptance::kAnyWrite, Acceptance::of_state(write));
+    return later.sent >= kMinTries && 8 * later.accepted < later.sent;
+  }
+
   // Other calls need these things, and so do those that depend on them.
   bool are_few_left(const Candidates& candidates) const {
     constexpr std::size_t kEnough = 3;
@@ -74,7 +93,8 @@ class CandidateFinder {
     for (const auto& [age, values] : candidates.by_age) {
       for (const KnownValue* const known : values) {
         const Memory::State state = memory_.state_of(known->thing);
-        if (!known->thing.empty() && !state.is_deleted && state.misses == 0)
+        if (!known->thing.empty() && !state.is_deleted && state.misses == 0 &&
+ state.last_write != call_.name)
           things.insert(known->thing);
       }
     }
@@ -140,6 +160,11 @@ class CandidateFinder {
     return std::ranges::count(collections_, source.collection) > 0 ||
            (is_top && type != call_.answer_types.end() && type->second == source.type);
   }
+  // `source_account_id` takes the id of an Account.
+  bool names_type(const std::string& type) const {
+    const std::vector<std::string> words = words_in(type);
+    return !words.empty() && slot_words_.ends_with(" " + words.front() + " id ");
+  }
   bool is_id_argument() const { return call_.route.method.empty() && ends_like_id(slot_.name); }
   bool is_last_in_path() const { return call_.route.path.rfind('{') == place_in_path_; }
 
@@ -152,10 +177,12 @@ class CandidateFinder {
         if (fits(source.sample)) add(key_of_source(name), kLinked);
       } else if (!takes_ours && acceptance_.of(slot_.field, name).accepted > 0) {
         add(key_of_source(name), kNamed);
-      } else if (source.is_constant || (!is_id && !source.sample.is_string())) {
+      } else if (is_identifier(as_word(source.name)) && names_type(source.type)) {
+        add(key_of_source(name), kNamed);
+      } else if (source.is_constant || (!is_id && !may_be_key(source.sample))) {
         continue;
       } else if (is_related(source)) {
-        hints.emplace_back(&name, is_identifier(source.name) ? kRelatedId : kRelated);
+        hints.emplace_back(&name, is_identifier(as_word(source.name)) ? kRelatedId : kRelated);
       } else if (tries_any) {
         hints.emplace_back(&name, is_id || source.is_accepted ? kAnyId : kAnything);
       }
@@ -168,7 +195,8 @@ class CandidateFinder {
       return std::min(guess, 2 * acceptance_.of(slot_.field, Acceptance::kLiteral).odds());
     const Memory::State state = memory_.state_of(known.thing);
     const Tries in_state = acceptance_.of(slot_.field, Acceptance::of_state(state.last_write));
-    const std::int64_t factor = std::min(in_state.odds(state.is_deleted ? 100 : 500), 600L);
+    const bool is_gone = state.is_deleted || (!call_.is_read && !state.last_write.empty() && is_final(state.last_write));
+    const std::int64_t factor = std::min(in_state.odds(is_gone ? 100 : 500), 600L);
     return acceptance_.of(slot_.field, known.source).odds(guess) * factor / 500 /
  (1 + 2 * state.misses);
   }
@@ -194,6 +222,7 @@ class CandidateFinder {
   const std::size_t place_in_path_ = call_.route.path.find("{" + slot_.name + "}");
   const bool is_in_path_ = slot_.parent.empty() && place_in_path_ != std::string::npos;
   const std::vector<std::string> collections_ = collections_in_path();
+  const std::string slot_words_ = as_words(slot_.name);
   std::string form_;
   std::map<Position, std::int64_t> found_;  // with their odds
   bool has_good_one_ = false;

@@ -248,12 +248,13 @@ void Memory::see_outcome(const Call& call, const CallOp& done, const Json& drawn
   });
   for_each_leaf(drawn, [&](const Leaf& leaf, const Json& value) {
     if (is_any_named ? names_argument(refusal, leaf.name) : !is_any_suspect || is_suspect(leaf, value))
-      count_choice(call.name + " " + leaf.path, value, is_accepted, is_missing);
+      count_choice(call, leaf.path, value, is_accepted, is_missing);
   });
 }
 
-void Memory::count_choice(const std::string& field, const Json& value, bool is_accepted,
-                          bool is_missing) {
+void Memory::count_choice(const Call& call, const std::string& path, const Json& value,
+                          bool is_accepted, bool is_missing) {
+  const std::string field = call.name + " " + path;
   const Origin* const origin = origin_of(value);
   if (origin == nullptr) {
     acceptance_.count(field, Acceptance::kLiteral, is_accepted);
@@ -267,6 +268,8 @@ void Memory::count_choice(const std::string& field, const Json& value, bool is_a
     return;
   }
   acceptance_.count(field, Acceptance::of_state(state.last_write), is_accepted);
+  if (!call.is_read && (is_right_kind || is_accepted))
+    acceptance_.count(Acceptance::kAnyWrite, Acceptance::of_state(state.last_write), is_accepted);
   if (is_accepted || !state.is_deleted) acceptance_.count(field, origin->source, is_accepted);
   const auto source = sources_.find(origin->source);
   if (is_accepted && source != sources_.end()) source->second.is_accepted = true;

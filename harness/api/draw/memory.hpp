@@ -96,7 +96,7 @@ class Memory {
   };
 
   const Origin* origin_of(const Json& drawn) const;
-  void count_choice(const std::string& field, const Json& value, bool is_accepted, bool is_missing);
+  void count_choice(const Call& call, const std::string& path, const Json& value, bool is_accepted, bool is_missing);
 
   std::deque<Exchange> exchanges_;
   std::map<std::string, Origin> origins_;     // For each text, the first place that had it.

@@ -266,8 +266,9 @@ Url DescriptionParts::url(const Place& place, const Names& names) const {
     url.path = text(place, path.empty() ? "/" : path, names, Quoting::url);
   }
   if (url.port == 0) {
-    place.refuse(fmt::format(
-        "expected a URL of the node, {}PORT/...: other hosts are not supported", prefix));
+    place.refuse(
+        "expected a URL of the node, http://{address}:PORT/... or the same with https: other hosts "
+        "are not supported");
   }
   if (given->find_first_of(" \t\r\n") != std::string::npos) {
     place.refuse("a URL must not contain spaces; write %20");

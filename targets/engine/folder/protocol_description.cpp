@@ -50,7 +50,7 @@ void read_schema(const Place& place, std::vector<std::string> files, const std::
   for (std::string& file : files) {
     if (file.starts_with("{target}/")) file.erase(0, file.find('/') + 1);
     Result<std::string> text = read_proto_text(folder / file, kMaxBytes);
-    if (!text) return place.refuse(printable(text.error().message));
+    if (!text) return place.refuse(printable(file + " cannot be read: " + text.error().message));
     texts.push_back(std::move(*text));
   }
   if (texts.empty() && root.empty()) return;

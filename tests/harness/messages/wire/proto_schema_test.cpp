@@ -84,7 +84,7 @@ TEST(ProtoSchema, ToleratesWhatItDoesNotNeed) {
 }
 
 TEST(ProtoSchema, SaysWhatIsWrong) {
-  EXPECT_EQ(ProtoSchema::parse({"message A {\n int32 a 1; }"}, "").error().message,
+  EXPECT_EQ(ProtoSchema::parse({"message A {\n optional int32 a 1; }"}, "").error().message,
             ".proto file 1:2: Missing field number");
   std::string nested;
   for (int i = 0; i < 100'000; ++i) nested += "message A {";
