@@ -116,8 +116,8 @@ Credentials::Signed Credentials::sign(NodeId node, const Call& call, const Json&
 bool Credentials::renew(NodeId node, const Reply& reply) {
   Session session = own_.contains(node) ? own_.at(node) : shared_;
   session.secrets = secrets_in(*api_.login, reply);
-  keep_cookies(reply, session.cookies);
   for (const auto& [name, value] : session.secrets) cluster_secrets().set(name, value);
+  keep_cookies(reply, session.cookies);
   if (std::exchange(has_session_, true)) own_[node] = session;
   if (own_.empty()) shared_ = session;
   return std::ranges::all_of(api_.login->take,

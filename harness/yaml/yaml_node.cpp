@@ -16,7 +16,7 @@ namespace {
 constexpr int kMaxYamlDepth = 64;
 // The limit of a tree grows with its text, so that in effect it only limits what aliases expand to.
 constexpr std::size_t kMaxTreeBytes = 32U << 20U;
-constexpr std::size_t kTreeBytesPerByte = 24;
+constexpr std::size_t kTreeBytesPerByte = 48;
 
 std::string string_of(const yaml_char_t* text) {
   return text == nullptr ? "" : reinterpret_cast<const char*>(text);

@@ -206,8 +206,10 @@ set_tests_properties(protocol PROPERTIES LABELS integration TIMEOUT 1800 COST 60
 python_test(api api_test.py -v $<TARGET_FILE:faultline>)
 python_test(twin twin_test.py -v $<TARGET_FILE:faultline>)
 python_test(http_servers http_servers_test.py -v $<TARGET_FILE:faultline>)
+python_test(logins logins_test.py -v $<TARGET_FILE:faultline>)
 python_test(availability availability_test.py -v $<TARGET_FILE:faultline>)
-set_tests_properties(http_servers availability PROPERTIES LABELS integration TIMEOUT 600 COST 10)
+set_tests_properties(http_servers logins availability PROPERTIES LABELS integration TIMEOUT 600
+  COST 10)
 set_tests_properties(api twin PROPERTIES LABELS integration TIMEOUT 1800 COST 100)
 python_test(code_coverage code_coverage_test.py -v $<TARGET_FILE:faultline>)
 python_test(debug debug_test.py -v $<TARGET_FILE:faultline>)

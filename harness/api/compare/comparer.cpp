@@ -202,13 +202,15 @@ Task<> Comparer::read_at_rest() {
 }
 
 // After a fault we may have to log in again, which can change a list of sessions or a last login.
-// What changes now, without a fault, is afterwards compared only between nodes.
+// So this logs in while nothing else happens, and takes what changes for noise.
 Task<> Comparer::read_after_login() {
   co_await sleep_until(clock_, clock_.now() + kSecond);  // Such a time may count whole seconds.
   const Reply reply = co_await connections_.log_in(health_.nodes.front(), setup_.recovery_bound);
   can_log_in_ = reply.kind == Reply::Kind::done;
   co_await sleep_until(clock_, clock_.now() + setup_.api->settle);
-  if (can_log_in_ && !is_spoiled()) co_await read(health_.nodes, false);
+  const Readings::Setup setup{health_.nodes, setup_.timeout, 0, false, [this] { return is_spoiled(); }};
+  if (can_log_in_) co_await readings_->learn_from_login(setup);
+  read_at_ = clock_.now();
 }
 
 Task<> Comparer::read(std::vector<NodeId> nodes, bool follows_fault) {

@@ -201,6 +201,12 @@ void Noise::learn_from_unused(const std::string& call, const Reply& reply) {
   }
 }
 
+void Noise::learn_from_login(const std::string& call, const Reply& before, const Reply& after) {
+  for (const FieldDifference& field : differences(call, before, after)) {
+    if (learn(call + " " + field.path, "a login changes it")) ignore(call + " " + field.path);
+  }
+}
+
 void Noise::learn_from_repeats(const std::string& call,
                                std::span<const std::vector<Reply>> by_node) {
   const std::string prefix = call + " ";

@@ -1,6 +1,6 @@
 // Noise: finds the differences between two answers, and learns which fields are not data.
 //
-// A field is noise only if one of the two `learn` methods shows it, or if its value names a node.
+// A field is noise only if one of the `learn` methods shows it, or if its value names a node.
 // A difference between two nodes or two leaders is not enough, because a bug looks the same.
 #pragma once
 
@@ -47,6 +47,8 @@ class Noise {
   // Takes an answer about something that was never written. What changes there describes the node
   // or the cluster, if the answer about a real thing has the same value in that place.
   void learn_from_unused(const std::string& call, const Reply& reply);
+  // Takes the answers of one node to one read, with nothing but a login in between.
+  void learn_from_login(const std::string& call, const Reply& before, const Reply& after);
   // Takes the answers of each node to one read, while nothing was written. A field varies if it
   // keeps taking new values at all of them. A list is unordered if one node keeps changing its
   // order.

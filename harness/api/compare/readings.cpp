@@ -87,6 +87,15 @@ Task<> Readings::compare(const Setup& setup, Outcome& outcome) {
   }
 }
 
+Task<> Readings::learn_from_login(const Setup& setup) {
+  for (const Reading& reading : readings_) {
+    if (!reading.earlier || reading.differs || setup.is_spoiled()) continue;
+    const Seen seen = co_await send(setup, reading.read, reading.earlier->node);
+    if (seen.reply.is_answer() && !setup.is_spoiled())
+      noise_.learn_from_login(reading.read.call->name, reading.earlier->reply, seen.reply);
+  }
+}
+
 bool Readings::is_asked(const Setup& setup, const Call& call, NodeId node) const {
   return node == setup.nodes.front() || !redirecting_.contains(call.name);
 }

@@ -46,6 +46,9 @@ class Readings {
   void begin(const std::vector<Request>& reads);
   // Adds what it finds to `outcome`. The references must outlive the task.
   Task<> compare(const Setup& setup, Outcome& outcome);
+  // Repeats the reads that the nodes have agreed on, and takes what has changed for the effect of a
+  // login. The references must outlive the task.
+  Task<> learn_from_login(const Setup& setup);
   bool is_served() const { return !serving_.empty(); }  // in the latest comparison
   // From now on, anything that shows a lifetime may expire at any moment.
   void distrust_lifetimes() { knows_lifetimes_ = false; }

@@ -45,11 +45,9 @@ class CandidateFinder {
   }
 
   Candidates find(Rng rng) {
-    const Tries of_call = acceptance_.of(call_.name + " ");
-    const bool is_stuck = of_call.accepted == 0 && of_call.sent >= kRefusalsBeforeTrying;
     add_linked();
     add_named();
-    const bool tries_any = is_stuck && may_be_id() && rng.chance(1, 2);
+    const bool tries_any = is_stuck_ && may_be_id() && rng.chance(1, 2);
     add_sources(tries_any);
     if (found_.empty() && is_in_path_) {
       for (const std::string& one : collections_) add(key_of_collection(one), kRelated);
@@ -111,7 +109,7 @@ class CandidateFinder {
   // Returns whether there was a value that has not merely been made up.
   bool add(const std::string& key, std::int64_t guess) {
     bool has_real_one = false;
-    for (std::size_t age = 0; age < memory_.exchanges().size(); ++age) {
+    for (std::size_t age = 0; guess > 0 && age < memory_.exchanges().size(); ++age) {
       const Exchange& exchange = memory_.exchanges()[age];
       for (auto [at, end] = exchange.by_key.equal_range(key); at != end; ++at) {
         const KnownValue& known = exchange.values[at->second];
@@ -125,8 +123,11 @@ class CandidateFinder {
     return has_real_one;
   }
 
-  // A weak hint hardly counts beside a good one.
-  std::int64_t weak(std::int64_t guess) const { return has_good_one_ ? guess / 5 : guess; }
+  // Beside a good hint, a weak one counts only if that has led to nothing but refusals.
+  std::int64_t weak(std::int64_t guess) const {
+    if (!has_good_one_) return guess;
+    return is_stuck_ ? guess / 5 : 0;
+  }
 
   void add_linked() {
     for (const Link& link : call_.links) {
@@ -219,6 +220,8 @@ class CandidateFinder {
   const Slot& slot_;
   const Memory& memory_;
   const Acceptance& acceptance_ = memory_.acceptance();
+  const Tries of_call_ = acceptance_.of(call_.name + " ");
+  const bool is_stuck_ = of_call_.accepted == 0 && of_call_.sent >= kRefusalsBeforeTrying;
   const std::size_t place_in_path_ = call_.route.path.find("{" + slot_.name + "}");
   const bool is_in_path_ = slot_.parent.empty() && place_in_path_ != std::string::npos;
   const std::vector<std::string> collections_ = collections_in_path();

@@ -16,6 +16,7 @@ faultline_test(core_test LABEL unit SOURCES
   protocol/message_filter_test.cpp
   protocol/protocol_check_test.cpp
   quantile_test.cpp
+  deadline_watch_test.cpp
   real_clock_test.cpp
   rng_test.cpp
   seams_test.cpp

@@ -46,7 +46,8 @@ class Grpc : public testing::Test {
  protected:
   Grpc() {
     const ScratchDirectory folder;
-    spill(folder / "a", "message M { optional int32 n = 1; } service S { rpc F(M) returns (M); }");
+    spill(folder / "a", R"(message M { optional int32 n = 1; } service S { rpc F(M) returns (M);
+      rpc G(M) returns (stream M) { option idempotency_level = NO_SIDE_EFFECTS; } })");
     proto = *read_proto({folder / "a"}, {});
     transport = make_grpc_transport(environment, 0, listener.local_endpoint().port(), proto.files,
                                     {{"Token", "<<<>>>"}});
@@ -69,7 +70,7 @@ class Grpc : public testing::Test {
   }
 
   Task<> send(Duration timeout) {
-    Reply sent = co_await transport->send(proto.api.calls[0], arguments, timeout);
+    Reply sent = co_await transport->send(proto.api.calls[method], arguments, timeout);
     reply = std::move(sent);
   }
 
@@ -96,6 +97,7 @@ class Grpc : public testing::Test {
   std::string received;
   ProtoApi proto;
   std::unique_ptr<Transport> transport;
+  std::size_t method = 0;
   Json arguments = {{"n", 5}};
   Reply reply;
 };
@@ -159,6 +161,19 @@ TEST_F(Grpc, ACompressedAnswerIsUnpacked) {
   EXPECT_EQ(answer_with(success(1, "\1\0\0\0"s + sized(packed))), "OK");
   EXPECT_EQ(reply.body.dump(), R"({"n":7})");
   EXPECT_EQ(answer_with(success(3, "\1\0\0\0"s + sized(packed.substr(0, 6)))), "malformed-answer");
+}
+
+TEST_F(Grpc, AStreamIsAListOnceItHasEnded) {
+  const std::string two = "\0\0\0\0\2\10\7\0\0\0\0\2\10\6"s;
+  EXPECT_EQ(answer_with(success(1, two)), "malformed-answer");
+  method = 1;
+  EXPECT_EQ(answer_with(success(3, two)), "OK");
+  EXPECT_EQ(reply.body.dump(), R"([{"n":7},{"n":6}])");
+  EXPECT_EQ(answer_with(success(5, "")), "OK");
+  EXPECT_EQ(reply.body.dump(), "[]");
+  EXPECT_EQ(answer_with(success(7, two.substr(0, 13))), "malformed-answer");
+  EXPECT_EQ(answer_with(frame(kHeaders, 4, 9, header(":status", "200")) + frame(kData, 0, 9, two), true),
+            "connection-lost");
 }
 
 TEST_F(Grpc, BadArgumentsAreNotSent) {

@@ -83,6 +83,26 @@ TEST_F(Proto, NamesCallsAndFindsReadsWithoutTheImportsOfOptions) {
   EXPECT_EQ(proto.api.unusable.at(0).name, "Watch");
 }
 
+TEST_F(Proto, TakesFormsAndBehavioursFromOptionsAndExamplesFromComments) {
+  syntax = "\xef\xbb\xbf" + syntax;
+  ASSERT_EQ(read(R"(message M {
+      string made = 1 [(google.api.field_behavior) = OUTPUT_ONLY];
+      string parent = 2;
+      // A country, such as "US".
+      string region = 3 [(google.api.field_behavior) = REQUIRED];
+    })",
+                 R"(service S { rpc List(M) returns (stream M) {
+                   option (google.api.http) = {get: "/v1/{parent=racks/*}/disks"}; } })"),
+            "");
+  const Call& call = proto.api.calls.at(0);
+  EXPECT_TRUE(call.returns_stream);
+  EXPECT_EQ(call.forms.at("/parent"), "racks/*");
+  EXPECT_EQ(call.answer_types.at("/*"), "M");
+  EXPECT_EQ(member(0).name, "parent");
+  EXPECT_TRUE(member(1).is_required);
+  EXPECT_THAT(shape(1).quoted, ElementsAre("US"));
+}
+
 TEST_F(Proto, FieldsBecomeShapes) {
   ASSERT_EQ(read(kAllTypes), "");
   EXPECT_EQ(member(0).name, "the_key");

@@ -6,6 +6,7 @@
 #include <gtest/gtest.h>
 #include <sys/stat.h>
 
+#include "harness/api/openapi/http_request.hpp"
 #include "tests/scratch_directory.hpp"
 
 namespace faultline::api {
@@ -125,6 +126,47 @@ TEST_F(OpenapiReader, NamesDoNotDependOnOrderOrNotation) {
                   R"({"paths": {"/a": {"get": {"operationId": "x y"}},
       "/b": {"$ref": "#/paths/~1%61"}, "/c": {"get": {"operationId": "x_y_2"}}}, "openapi": "3"})"),
             expected);
+}
+
+TEST_F(OpenapiReader, FollowsStylesAndEncodings) {
+  const auto sent = [this](const std::string& operation, const char* arguments) {
+    calls("openapi: 3\npaths: {'/m/{c}': {put: " + operation + "}}");
+    const EncodedRequest request = encode_request("", api_.calls.at(0).route, Json::parse(arguments));
+    return request.body.empty() ? request.target : request.body;
+  };
+  const auto in_path = [&](const std::string& style, const char* value) {
+    return sent("{parameters: [{name: c, in: path, " + style + "}]}", (R"({"c":)" + std::string(value) + "}").c_str());
+  };
+  EXPECT_EQ(in_path("style: matrix", "[3,4]"), "/m/;c=3,4");
+  EXPECT_EQ(in_path("style: matrix, explode: true", "[3,4]"), "/m/;c=3;c=4");
+  EXPECT_EQ(in_path("style: matrix, explode: true", R"({"a":1,"b":2})"), "/m/;a=1;b=2");
+  EXPECT_EQ(in_path("style: label", "5"), "/m/.5");
+  EXPECT_EQ(in_path("style: label, explode: true", "[3,4]"), "/m/.3.4");
+  EXPECT_EQ(in_path("style: simple", R"({"a":1,"b":2})"), "/m/a,1,b,2");
+  EXPECT_EQ(sent(R"({requestBody: {content: {application/x-www-form-urlencoded:
+                     {encoding: {m: {style: deepObject}, l: {explode: false}}}}}})",
+                 R"({"body":{"m":{"a":1},"l":[1,2]}})"),
+            "m%5Ba%5D=1&l=1,2");
+  EXPECT_THAT(sent(R"({requestBody: {content: {multipart/form-data:
+                       {schema: {properties: {f: {type: string, format: binary}}}}}}})",
+                   R"({"body":{"f":"x"}})"),
+              HasSubstr(R"(name="f"; filename=)"));
+}
+
+TEST_F(OpenapiReader, ADiscriminatorOfAParentNamesTheChild) {
+  const std::string pets = R"(
+Pet: {discriminator: {propertyName: kind, mapping: {cat: '#/Cat'}}, properties: {kind: {}}}
+Cat: {allOf: [$ref: '#/Pet']}
+Dog: {allOf: [$ref: '#/Pet']})";
+  EXPECT_THAT(shape("{$ref: '#/Cat'}" + pets), HasSubstr(R"("cat")"));
+  EXPECT_THAT(shape("{$ref: '#/Dog'}" + pets), HasSubstr(R"("Dog")"));
+  EXPECT_THAT(shape("{$ref: '#/Pet'}" + pets), HasSubstr(R"("cat")"));
+}
+
+TEST_F(OpenapiReader, ReadsALargeYamlFile) {
+  std::string schemas;
+  for (int i = 0; i < 100'000; ++i) schemas += fmt::format("\nS{}: {{type: string, title: text}}", i);
+  EXPECT_EQ(shape("{type: boolean}" + schemas), "bool");
 }
 
 TEST_F(OpenapiReader, SetsAsideWhatItCannotSend) {
