@@ -4,6 +4,7 @@
 #include <set>
 
 #include "harness/api/draw/allowed_values.hpp"
+#include "harness/api/draw/pool_values.hpp"
 #include "harness/core/tools/trimmed.hpp"
 
 namespace faultline::api {
@@ -29,11 +30,11 @@ std::string as_word(const std::string& name) {
   return std::string(trimmed(as_words(name)));
 }
 
-// A sentence or a time such as "2026-01-01T00:00:19Z" names nothing.
+// A sentence, an address or a time such as "2026-01-01T00:00:19Z" names nothing.
 bool may_be_key(const Json& sample) {
   const std::string text = sample.is_string() ? sample.get<std::string>() : " ";
   const bool is_date = text.size() >= 10 && text[4] == '-' && text[7] == '-';
-  return text.find(' ') == std::string::npos && !is_date;
+  return text.find(' ') == std::string::npos && !is_date && !has_address(sample);
 }
 
 class CandidateFinder {
@@ -47,7 +48,8 @@ class CandidateFinder {
   Candidates find(Rng rng) {
     add_linked();
     add_named();
-    const bool tries_any = is_stuck_ && may_be_id() && rng.chance(1, 2);
+    const Tries own = acceptance_.of(slot_.field, Acceptance::kLiteral);
+    const bool tries_any = is_stuck_ && own.sent > 1 && may_be_id() && rng.chance(1, 2);
     add_sources(tries_any);
     if (found_.empty() && is_in_path_) {
       for (const std::string& one : collections_) add(key_of_collection(one), kRelated);
@@ -64,7 +66,6 @@ class CandidateFinder {
     for (const auto& [place, odds] : found_) {
       if (odds * odds >= bar) candidates.by_age[place.first].push_back(&value_at(place));
     }
-    const Tries own = acceptance_.of(slot_.field, Acceptance::kLiteral);
     candidates.are_spared = (!is_blind && own.accepted > 0 && own.odds() > 3 * best) ||
                             ((is_deletion(call_) || is_final(call_.name)) && are_few_left(candidates));
     return candidates;
@@ -180,9 +181,9 @@ class CandidateFinder {
         add(key_of_source(name), kNamed);
       } else if (is_identifier(as_word(source.name)) && names_type(source.type)) {
         add(key_of_source(name), kNamed);
-      } else if (source.is_constant || (!is_id && !may_be_key(source.sample))) {
+      } else if (!is_id && (!may_be_key(source.sample) || memory_.mostly_repeats(source.path))) {
         continue;
-      } else if (is_related(source)) {
+      } else if (is_related(source) && (is_id || !takes_ours)) {
         hints.emplace_back(&name, is_identifier(as_word(source.name)) ? kRelatedId : kRelated);
       } else if (tries_any) {
         hints.emplace_back(&name, is_id || source.is_accepted ? kAnyId : kAnything);

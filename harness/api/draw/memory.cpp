@@ -147,7 +147,12 @@ class Memory::ExchangeBuilder {
     Origin origin;
     if (!done_.label.empty())
       origin = {reference_to(done_.label, leaf.pointer), field, thing_of(leaf, type_name, text)};
-    if (is_distinctive(text)) origin = memory_.origins_.emplace(text, origin).first->second;
+    if (is_distinctive(text)) {
+      const auto [first, is_new] = memory_.origins_.emplace(text, origin);
+      origin = first->second;
+      if (!call_.is_read && !passed_.contains(text + " " + origin.thing))
+        memory_.novelty_[leaf.path] += is_new ? 1 : -1;
+    }
     if (!origin.source.empty()) {
       memory_.references_.emplace(origin.reference, origin);
       note_source(origin.source, leaf, type_name, value);
@@ -177,13 +182,8 @@ class Memory::ExchangeBuilder {
                    const Json& value) {
     if (memory_.sources_.size() == kMaxSources) return;
     const bool is_location = leaf.path.starts_with(std::string(kHeaderStep) + "/location/");
-    const auto [entry, is_new] = memory_.sources_.try_emplace(
-        name, Source{leaf.name, type, is_location ? leaf.parent : collection_, value});
-    Source& source = entry->second;
-    source.has_varied |= source.sample != value;
-    // Only another write could have made another value.
-    if (!is_new && name.starts_with(call_.name + " ") && !call_.is_read) source.is_constant = true;
-    source.is_constant &= !source.has_varied;
+    memory_.sources_.try_emplace(
+        name, Source{leaf.name, type, is_location ? leaf.parent : collection_, value, leaf.path});
   }
 
   // A schema says better what an `id` belongs to than the name of the call does.
@@ -273,6 +273,11 @@ void Memory::count_choice(const Call& call, const std::string& path, const Json&
   if (is_accepted || !state.is_deleted) acceptance_.count(field, origin->source, is_accepted);
   const auto source = sources_.find(origin->source);
   if (is_accepted && source != sources_.end()) source->second.is_accepted = true;
+}
+
+bool Memory::mostly_repeats(const std::string& path) const {
+  const auto found = novelty_.find(path);
+  return found != novelty_.end() && found->second <= 0;
 }
 
 Memory::State Memory::state_of(const std::string& thing) const {

@@ -30,8 +30,7 @@ struct Source {
   std::string type;        // the name of the schema that has the field, if it is known
   std::string collection;  // the last fixed segment of the call's path: "notes"
   Json sample;
-  bool is_constant = false;  // It has come several times, always with one value.
-  bool has_varied = false;
+  std::string path;  // of the field: "/meta/node"
   bool is_accepted = false;  // A call has succeeded with one of its values.
 };
 
@@ -76,6 +75,9 @@ class Memory {
 
   const Acceptance& acceptance() const { return acceptance_; }
   const std::map<std::string, Source>& sources() const { return sources_; }
+  // Returns whether writes mostly answer with known texts at this path, as with a state or the name
+  // of a node. The key of a new thing would be new.
+  bool mostly_repeats(const std::string& path) const;
   const std::set<std::string>& fields() const { return fields_; }  // that have had a value
   struct State {
     std::string last_write = {};  // that has had the thing among its arguments
@@ -103,6 +105,7 @@ class Memory {
   std::map<std::string, Origin> references_;  // by the references that were handed out
   std::map<std::string, Source> sources_;
   std::set<std::string> fields_;
+  std::map<std::string, int> novelty_;  // by path: the new texts less the known ones
   std::map<std::string, State> states_;  // by thing
   Acceptance acceptance_;
 };
