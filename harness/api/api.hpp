@@ -59,9 +59,11 @@ struct Shape {
   std::vector<std::string> quoted = {};   // in the prose about a text, where they may be examples
   std::int64_t step = 1;                  // of a number (`multipleOf`)
   bool has_unique_items = false;
+
+  bool is_special(const char* way) const { return kind == Kind::constant && format == way; }
 };
 
-// A constant with one of these formats is drawn in its own way.
+// A constant with one of these formats is drawn in its own way. Those of a description have none.
 inline constexpr const char* kFieldMask = "field-mask";  // It names a field of the object beside it.
 inline constexpr const char* kLifetime = "lifetime";     // The first value that works is taken.
 

@@ -6,6 +6,8 @@
 namespace faultline::api {
 namespace {
 
+constexpr int kMaxLoginsInVain = 3;  // for a call that has never got past its check
+
 bool says_failure(const FailureField& field, const Json& body) {
   const Json::json_pointer pointer(field.pointer);
   if (!body.is_structured() || !body.contains(pointer)) return false;
@@ -13,6 +15,19 @@ bool says_failure(const FailureField& field, const Json& body) {
   if (field.unless) return value != *field.unless;
   if (value.is_string()) return !value.get_ref<const std::string&>().empty();
   return !value.empty() && value != false && value != 0;
+}
+
+bool has_items(const Json& page) {
+  bool has_one = false;
+  for_each_leaf(page, [&](const Leaf& leaf, const Json& /*value*/) { has_one |= leaf.path != leaf.pointer; });
+  return has_one;
+}
+
+// A web application answers like this instead of with 401.
+bool is_sent_to(const Login& login, const Reply& reply) {
+  const std::string place = reply.header("location");
+  return (reply.status == "302" || reply.status == "303") &&
+         place.substr(0, place.find('?')).ends_with(login.call.route.path);
 }
 
 // Returns the reply to a call that was not sent, since its login has failed.
@@ -44,6 +59,7 @@ Task<Reply> Connections::send_once(NodeId node, const Call& call, const Json& ar
   const auto stated = api_.statuses.find(reply.status);
   if (stated != api_.statuses.end() && reply.kind != Reply::Kind::silent)
     reply.kind = stated->second;
+  if (api_.login && is_sent_to(*api_.login, reply)) reply = {Reply::Kind::refused, "401"};
   if (!api_.login || &call != &api_.login->call) credentials_.see(node, call, reply);
   co_return reply;
 }
@@ -53,8 +69,9 @@ Task<Reply> Connections::log_in(NodeId node, Duration timeout) {
   Reply reply = co_await send_once(node, api_.login->call, arguments, timeout);
   // A form of a web page answers with a redirect.
   if (reply.status == "302" && !reply.header("set-cookie").empty()) reply.kind = Reply::Kind::done;
-  if (reply.kind != Reply::Kind::done) co_return reply;
-  if (credentials_.renew(node, reply)) {
+  if (reply.kind != Reply::Kind::done) {
+    hide_secrets(reply);
+  } else if (credentials_.renew(node, reply)) {
     ++logins_;
   } else {
     reply = {Reply::Kind::refused, reply.status, "without a value for each entry of 'take'"};
@@ -75,7 +92,7 @@ Task<Reply> Connections::send(NodeId node, const Call& call, const Json& argumen
     if (api_.login && logins_ == 0 && reply.kind == Reply::Kind::done) login_arguments_ = arguments;
   } else if (!api_.login->expired.contains(reply.status)) {
     if (reply.is_answer()) admitted_.insert(call.name);
-  } else if (admitted_.contains(call.name) || !forbidden_.contains(call.name)) {
+  } else if (admitted_.contains(call.name) || turned_away_[call.name] < kMaxLoginsInVain) {
     reply = co_await send_after_login(node, call, arguments, timeout);
   }
   co_return reply;
@@ -91,11 +108,10 @@ Task<Reply> Connections::send_after_login(NodeId node, const Call& call, const J
   Reply reply = co_await send_once(node, call, arguments, timeout);
   if (!api_.login->expired.contains(reply.status)) {
     if (reply.is_answer()) admitted_.insert(call.name);
-  } else if (admitted_.contains(call.name) || logins != logins_) {
-    // The token has not reached this node yet, or another login has replaced it.
-    reply.kind = Reply::Kind::unserved;
   } else if (has_token) {
-    forbidden_.insert(call.name);
+    // The token may not have reached this node yet, or another login may have replaced it.
+    reply.kind = Reply::Kind::unserved;
+    if (logins == logins_) ++turned_away_[call.name];
   }
   co_return reply;
 }
@@ -109,14 +125,21 @@ Task<Reply> Connections::read_to_end(NodeId node, const Call& call, const Json& 
   std::optional<Json> next = take_next_page(api_, call, arguments, all);
   all.is_joined = next || all.body != first;
   std::set<std::string> asked{json_text(arguments)};
-  for (Json previous = all.body; next && asked.insert(json_text(*next)).second;) {
-    if (asked.size() > kMaxPages) co_return Reply{Reply::Kind::unknown, "too-many-pages"};
+  for (Json previous = all.body; next && asked.size() < kMaxPages;) {
+    if (!asked.insert(json_text(*next)).second) break;
     const Json current = *next;
     Reply page = co_await send(node, call, current, timeout);
-    if (page.kind == Reply::Kind::refused) break;  // Perhaps that was not a cursor.
-    if (page.kind != Reply::Kind::done) co_return page;
+    if (page.kind != Reply::Kind::done) {
+      // A feed may block at its end. Any other failure may mean that this was not a cursor.
+      const bool is_end = page.kind == Reply::Kind::silent ||
+                          (page.kind != Reply::Kind::unserved && !paged_.contains(call.name));
+      if (is_end) break;
+      if (page.is_answer()) page.kind = Reply::Kind::unknown;
+      co_return page;
+    }
+    paged_.insert(call.name);
     next = take_next_page(api_, call, current, page);
-    if (page.body == previous) break;
+    if (page.body == previous && has_items(page.body)) break;  // The cursor has no effect.
     append_page(all.body, page.body);
     previous = std::move(page.body);
   }

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 
 #include "harness/api/names.hpp"
 #include "harness/core/tools/base64.hpp"
@@ -40,10 +41,29 @@ void keep_cookies(const Reply& reply, std::map<std::string, std::string>& cookie
     const std::string name(trimmed(pair.substr(0, sign)));
     const std::string value(trimmed(pair.substr(sign + 1)));
     cookies[name] = value;
-    if (value.size() >= 2 * kMinHiddenBytes) cluster_secrets().names.emplace(value, name);
-    if (value.empty() || lower_ascii(text + ";").find("max-age=0;") != std::string::npos)
+    const std::string about = lower_ascii(text.substr(pair.size())) + ";";
+    if (value.empty() || about.find("max-age=0;") != std::string::npos ||
+        about.find("1970 00:") != std::string::npos)
       cookies.erase(name);
   }
+}
+
+// The description of an API may be a file of its own, which `export` does not see.
+void note_given_secrets(const TestedApi& api) {
+  const auto note = [](const std::string& name, const std::string& text) {
+    const std::string lower = lower_ascii(name);
+    const auto is_in_name = [&lower](const char* word) { return lower.find(word) != lower.npos; };
+    const std::string value = text.substr(text.rfind(' ') + 1);  // without "Bearer"
+    if (value.size() >= kMinHiddenBytes && text.find("{secret:") == std::string::npos &&
+        std::ranges::any_of(std::array{"auth", "token", "key", "secret", "passw"}, is_in_name))
+      cluster_secrets().others.emplace(value, name);
+  };
+  note(kTokenSecret, api.token);
+  for (const auto& [name, value] : api.headers) note(name, value);
+  if (!api.login) return;
+  for (const auto& [name, value] : api.login->headers) note(name, value);
+  for_each_leaf(api.login->arguments,
+                [&note](const Leaf& leaf, const Json& value) { note(leaf.name, bare_text(value)); });
 }
 
 }  // namespace
@@ -81,6 +101,7 @@ Credentials::Signed Credentials::sign(NodeId node, const Call& call, const Json&
   const auto filled = [&session](const std::string& text) {
     return with_values(text, session.secrets);
   };
+  note_given_secrets(api_);
   Signed result{arguments};
   if (!session.secrets.empty())
     change_texts(result.arguments, [&](std::string& text) { text = filled(text); });
@@ -100,8 +121,9 @@ Credentials::Signed Credentials::sign(NodeId node, const Call& call, const Json&
     if (scheme.in == In::query && result.arguments.is_object()) result.arguments[scheme.name] = token;
     if (scheme.in == In::cookie) session.cookies.emplace(scheme.name, token);
     if (scheme.in == In::header) {
-      result.headers.emplace_back(
-          scheme.name, scheme.prefix + (scheme.prefix == "Basic " ? base64_encode(token) : token));
+      const std::string sent = scheme.prefix == "Basic " ? base64_encode(token) : token;
+      if (sent != token) cluster_secrets().others.emplace(sent, "basic");
+      result.headers.emplace_back(scheme.name, scheme.prefix + sent);
     }
   }
   std::string cookies;
@@ -118,6 +140,9 @@ bool Credentials::renew(NodeId node, const Reply& reply) {
   session.secrets = secrets_in(*api_.login, reply);
   for (const auto& [name, value] : session.secrets) cluster_secrets().set(name, value);
   keep_cookies(reply, session.cookies);
+  for (const auto& [name, value] : session.cookies) {
+    if (value.size() >= 2 * kMinHiddenBytes) cluster_secrets().others.emplace(value, name);
+  }
   if (std::exchange(has_session_, true)) own_[node] = session;
   if (own_.empty()) shared_ = session;
   return std::ranges::all_of(api_.login->take,
@@ -128,21 +153,30 @@ void Credentials::see(NodeId node, const Call& call, Reply& reply) {
   // A random write may log in as somebody else, which one node must not do alone.
   if (call.is_read || !has_session_)
     keep_cookies(reply, (own_.contains(node) ? own_.at(node) : shared_).cookies);
-  ClusterSecrets& secrets = cluster_secrets();
-  if (api_.login && call.name == api_.login->call.name && reply.kind == Reply::Kind::done) {
+  if (has_session_ && call.name == api_.login->call.name && reply.kind == Reply::Kind::done) {
     for (const auto& [name, value] : secrets_in(*api_.login, reply))
-      secrets.names.emplace(value, name);
+      cluster_secrets().names.emplace(value, name);
   }
-  if (secrets.names.empty()) return;
-  change_texts(reply.body, [&secrets](std::string& text) {
+  hide_secrets(reply);
+}
+
+void hide_secrets(Reply& reply) {
+  const ClusterSecrets& secrets = cluster_secrets();
+  const auto hide = [&secrets](std::string& text) {
     if (text.size() < kMinHiddenBytes) return;
     const auto known = secrets.names.find(text);
     if (known != secrets.names.end()) text = secret_placeholder(known->second);
     for (const auto& [name, value] : secrets.latest) {
-      const std::size_t at = value.size() < kMinHiddenBytes ? std::string::npos : text.find(value);
-      if (at != std::string::npos) text.replace(at, value.size(), secret_placeholder(name));
+      const std::string placeholder = secret_placeholder(name);
+      for (std::size_t at = 0;
+           value.size() >= kMinHiddenBytes && (at = text.find(value, at)) != std::string::npos;
+           at += placeholder.size())
+        text.replace(at, value.size(), placeholder);
     }
-  });
+  };
+  if (secrets.names.empty()) return;
+  change_texts(reply.body, hide);
+  for (auto& [name, value] : reply.headers) hide(value);
 }
 
 }  // namespace faultline::api

@@ -19,6 +19,9 @@ inline constexpr const char* kTokenSecret = "token";
 // Returns the secrets in the answer to a login. It lacks those that the answer does not have.
 SecretValues secrets_in(const Login& login, const Reply& reply);
 
+// Replaces the cluster's secrets in the texts of an answer by their placeholders.
+void hide_secrets(Reply& reply);
+
 class Credentials {
  public:
   explicit Credentials(const TestedApi& api) : api_(api) {}
@@ -31,7 +34,7 @@ class Credentials {
   Signed sign(NodeId node, const Call& call, const Json& arguments) const;
   // Takes the answer to a login that has succeeded at the node. Returns false if it lacks a secret.
   bool renew(NodeId node, const Reply& reply);
-  // Keeps the cookies of any other answer, and replaces its secrets by their placeholders.
+  // Keeps the cookies of any other answer, and hides its secrets.
   void see(NodeId node, const Call& call, Reply& reply);
 
  private:

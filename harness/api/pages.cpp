@@ -15,9 +15,17 @@ bool has_any(const Words& words, std::initializer_list<std::string_view> wanted)
   return std::ranges::find_first_of(words, wanted) != words.end();
 }
 
-bool is_cursor(const Words& words) {
-  return has_any(words, {"cursor", "continuation", "continue", "marker", "bookmark"}) ||
-         (has_any(words, {"token"}) && has_any(words, {"page", "next", "pagination", "starting"}));
+// The whole name must fit, since a `bookmark_id` or a `marker_colour` is data.
+bool is_cursor(Words words) {
+  const bool has_main_word =
+      has_any(words, {"cursor", "continuation", "continue", "marker", "bookmark"}) ||
+      (has_any(words, {"token"}) && has_any(words, {"page", "next", "pagination", "starting"}));
+  std::erase_if(words, [](const std::string& word) {
+    return has_any({word}, {"cursor", "continuation", "continue", "marker", "bookmark", "token",
+                            "page", "next", "pagination", "starting", "start", "after", "prev",
+                            "previou", "end"});
+  });
+  return has_main_word && words.empty();
 }
 
 // Returns the paths of the arguments that are not nested, apart from the body.
@@ -114,7 +122,7 @@ void find_cursors(TestedApi& api) {
     for (const auto& [path, member] : top_arguments(api, call)) {
       const bool is_of_grpc = call.route.method.empty();  // It only guesses what is required.
       if (is_cursor(words_in(member.name)) && (!member.is_required || is_of_grpc) &&
-          !has_any(words_in(member.name), {"prev", "previous", "before", "end"}) &&
+          !has_any(words_in(member.name), {"prev", "previou", "end"}) &&
           fixed_argument(api, call.name + " " + path) == nullptr)
         call.cursor = path;
     }
@@ -138,7 +146,7 @@ std::optional<Json> take_next_page(const Api& api, const Call& call, const Json&
     if (!is_link && argument.empty()) continue;
     const Json::json_pointer place(field.pointer);
     page.body.at(place.parent_pointer()).erase(place.back());
-    if (has_any(field.words, {"prev", "previous", "start", "first"})) continue;
+    if (has_any(field.words, {"prev", "previou", "start"})) continue;
     if (field.value.is_null() || field.value.is_boolean() || field.value == "" || field.value == 0 ||
         field.value == "0") {
       if (has_any(field.words, {"next"})) next.reset();
@@ -156,7 +164,11 @@ void append_page(Json& all, const Json& page) {
     for (const Json& item : page) all.push_back(item);
   }
   for (auto one = page.begin(); page.is_object() && all.is_object() && one != page.end(); ++one) {
-    if (one->is_structured()) append_page(all[one.key()], *one);
+    if (!all.contains(one.key()) || all[one.key()].is_null()) {
+      all[one.key()] = *one;
+    } else {
+      append_page(all[one.key()], *one);
+    }
   }
 }
 

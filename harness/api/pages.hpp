@@ -16,7 +16,7 @@ void find_cursors(TestedApi& api);
 std::optional<Json> take_next_page(const Api& api, const Call& call, const Json& arguments,
                                    Reply& page);
 
-// Appends the lists of a page to those at the same places.
+// Appends the lists of a page to those at the same places, and adds the keys that are new.
 void append_page(Json& all, const Json& page);
 
 }  // namespace faultline::api

@@ -133,7 +133,7 @@ void add_secrets_of_clusters(const fs::path& top, Secrets& secrets) {
     if (file.filename() != kSecretsFile || !is_plain_file(file)) continue;
     const auto all = nlohmann::json::parse(stack::read_whole_file(file), nullptr, false);
     for (auto one = all.begin(); all.is_object() && one != all.end(); ++one) {
-      if (one->is_string()) secrets.add(*one, one.key(), "the cluster's " + secret_placeholder(*one));
+      if (one->is_string()) secrets.add(*one, one.key(), "a credential of the cluster");
     }
     const fs::path bundle = stack::kBundleFolder;
     if (std::count(file.begin(), file.end(), bundle) == 0) fs::remove(file);

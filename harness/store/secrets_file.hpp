@@ -13,8 +13,11 @@ class SecretsFile {
  public:
   // Writes the file if there are new secrets. A log may have them from that moment on.
   void keep_in(const std::filesystem::path& folder) {
-    const auto& names = cluster_secrets().names;
-    if (std::exchange(written_, names.size()) == names.size()) return;
+    const ClusterSecrets& secrets = cluster_secrets();
+    const std::size_t count = secrets.names.size() + secrets.others.size();
+    if (std::exchange(written_, count) == count) return;
+    std::map<std::string, std::string> names = secrets.names;
+    names.insert(secrets.others.begin(), secrets.others.end());
     std::ofstream(folder / kSecretsFile)
         << Json(names).dump(1, ' ', false, Json::error_handler_t::replace) << '\n';
   }

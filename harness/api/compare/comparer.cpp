@@ -174,7 +174,8 @@ Task<std::string> Comparer::carry_out(std::string occasion) {
     if (!is_spoiled() && health_.is_whole) co_await retry_silent_calls();
   }
   if (is_over() || occasion == "nodes") co_return "";
-  if (!can_log_in_) co_return "the login no longer succeeds; a call may have changed the account";
+  if (!failed_login_.empty())
+    co_return "the login gets " + failed_login_ + "; a call may have changed the account";
   if (!health_.is_whole) co_return "a node is not ready";
   if (read_ != begun_) co_return "no write has succeeded since one with an unknown outcome";
   occasion_ = occasion;
@@ -195,22 +196,37 @@ Task<> Comparer::read_at_rest() {
     has_restarted_ = false;
   }
   co_await read(health_.nodes, read_.faults != begun_.faults || has_restarted_);
-  if (is_new && connections_.has_logged_in()) co_await read_after_login();
-  const bool is_final = health_.is_whole && can_log_in_ && !quiet_.needs_barrier() && !is_spoiled();
+  if (is_new && connections_.has_logged_in()) co_await read_after_logins();
+  const bool is_final = health_.is_whole && failed_login_.empty() && !quiet_.needs_barrier() && !is_spoiled();
   if (is_final) quiet_.see_wait();
   if (is_final || read_.changes == begun_.changes) read_ = begun_;
 }
 
 // After a fault we may have to log in again, which can change a list of sessions or a last login.
 // So this logs in while nothing else happens, and takes what changes for noise.
-Task<> Comparer::read_after_login() {
-  co_await sleep_until(clock_, clock_.now() + kSecond);  // Such a time may count whole seconds.
-  const Reply reply = co_await connections_.log_in(health_.nodes.front(), setup_.recovery_bound);
-  can_log_in_ = reply.kind == Reply::Kind::done;
-  co_await sleep_until(clock_, clock_.now() + setup_.api->settle);
-  const Readings::Setup setup{health_.nodes, setup_.timeout, 0, false, [this] { return is_spoiled(); }};
-  if (can_log_in_) co_await readings_->learn_from_login(setup);
+Task<> Comparer::read_after_logins() {
+  const Readings::Setup setup{health_.nodes, setup_.timeout, 0, false,
+                              [this] { return is_spoiled(); }};
+  for (int round = 0; round < 2 && !is_spoiled(); ++round) {
+    co_await log_in();
+    co_await sleep_until(clock_, clock_.now() + setup_.api->settle);
+    if (!failed_login_.empty()) break;
+    const bool has_changed = co_await readings_->read_after_login(setup);
+    if (!has_changed) break;
+  }
   read_at_ = clock_.now();
+}
+
+Task<> Comparer::log_in() {
+  const Time deadline = clock_.now() + setup_.recovery_bound;
+  for (std::size_t tries = 0; tries == 0 || (!failed_login_.empty() && clock_.now() < deadline);
+       ++tries) {
+    // The time of the last login may count whole seconds.
+    co_await sleep_until(clock_, clock_.now() + kSecond);
+    const NodeId node = health_.nodes[tries % health_.nodes.size()];
+    const Reply reply = co_await connections_.log_in(node, setup_.timeout);
+    failed_login_ = reply.kind == Reply::Kind::done ? "" : reply.status;
+  }
 }
 
 Task<> Comparer::read(std::vector<NodeId> nodes, bool follows_fault) {

@@ -40,7 +40,8 @@ class Comparer {
   Task<std::optional<Sighting>> error_at_all_nodes(const Request& request);
   Task<Reply> send_again(NodeId node, const Request& request);
   Task<> read_at_rest();
-  Task<> read_after_login();
+  Task<> read_after_logins();
+  Task<> log_in();
   Task<> read(std::vector<NodeId> nodes, bool follows_fault);
   Task<std::string> read_under_each_leader();
   Task<std::string> read_after_restart(bool takes_snapshots);
@@ -68,7 +69,7 @@ class Comparer {
   std::map<std::string, std::pair<NodeId, Request>> silent_;
   std::map<std::string, std::string> reported_noise_;
   bool has_found_ = false;
-  bool can_log_in_ = true;
+  std::string failed_login_;  // the status of the latest login, unless that has succeeded
   bool has_unknown_lifetime_ = false;  // A write may have made something that expires in the run.
   bool has_restarted_ = false;  // The nodes were restarted since the readings began.
 

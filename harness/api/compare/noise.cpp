@@ -201,9 +201,13 @@ void Noise::learn_from_unused(const std::string& call, const Reply& reply) {
   }
 }
 
-void Noise::learn_from_login(const std::string& call, const Reply& before, const Reply& after) {
-  for (const FieldDifference& field : differences(call, before, after)) {
-    if (learn(call + " " + field.path, "a login changes it")) ignore(call + " " + field.path);
+void Noise::learn_from_logins(const std::string& call, const Reply& first, const Reply& second,
+                              const Reply& third) {
+  const std::vector<FieldDifference> earlier = differences(call, first, second);
+  for (const FieldDifference& field : differences(call, second, third)) {
+    if (std::ranges::count(earlier, field.path, &FieldDifference::path) > 0 &&
+        learn(call + " " + field.path, "each login changes it"))
+      ignore(call + " " + field.path);
   }
 }
 

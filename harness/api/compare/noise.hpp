@@ -47,8 +47,9 @@ class Noise {
   // Takes an answer about something that was never written. What changes there describes the node
   // or the cluster, if the answer about a real thing has the same value in that place.
   void learn_from_unused(const std::string& call, const Reply& reply);
-  // Takes the answers of one node to one read, with nothing but a login in between.
-  void learn_from_login(const std::string& call, const Reply& before, const Reply& after);
+  // Takes three answers of one node to one read, with a login between each two.
+  void learn_from_logins(const std::string& call, const Reply& first, const Reply& second,
+                         const Reply& third);
   // Takes the answers of each node to one read, while nothing was written. A field varies if it
   // keeps taking new values at all of them. A list is unordered if one node keeps changing its
   // order.

@@ -87,13 +87,19 @@ Task<> Readings::compare(const Setup& setup, Outcome& outcome) {
   }
 }
 
-Task<> Readings::learn_from_login(const Setup& setup) {
-  for (const Reading& reading : readings_) {
+// Something else may change once at this moment, so only a second change counts.
+Task<bool> Readings::read_after_login(const Setup& setup) {
+  bool has_changed = false;
+  for (Reading& reading : readings_) {
     if (!reading.earlier || reading.differs || setup.is_spoiled()) continue;
+    const std::string& call = reading.read.call->name;
     const Seen seen = co_await send(setup, reading.read, reading.earlier->node);
-    if (seen.reply.is_answer() && !setup.is_spoiled())
-      noise_.learn_from_login(reading.read.call->name, reading.earlier->reply, seen.reply);
+    if (seen.reply.kind != Reply::Kind::done || setup.is_spoiled()) continue;
+    if (const std::optional<Reply> between = std::exchange(reading.after_login, seen.reply))
+      noise_.learn_from_logins(call, reading.earlier->reply, *between, seen.reply);
+    has_changed |= !noise_.differences(call, reading.earlier->reply, seen.reply).empty();
   }
+  co_return has_changed;
 }
 
 bool Readings::is_asked(const Setup& setup, const Call& call, NodeId node) const {

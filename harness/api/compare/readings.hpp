@@ -46,9 +46,9 @@ class Readings {
   void begin(const std::vector<Request>& reads);
   // Adds what it finds to `outcome`. The references must outlive the task.
   Task<> compare(const Setup& setup, Outcome& outcome);
-  // Repeats the reads that the nodes have agreed on, and takes what has changed for the effect of a
-  // login. The references must outlive the task.
-  Task<> learn_from_login(const Setup& setup);
+  // Repeats the reads that the nodes have agreed on, and returns whether an answer has changed. The
+  // second call learns which fields change with every login. The references must outlive the task.
+  Task<bool> read_after_login(const Setup& setup);
   bool is_served() const { return !serving_.empty(); }  // in the latest comparison
   // From now on, anything that shows a lifetime may expire at any moment.
   void distrust_lifetimes() { knows_lifetimes_ = false; }
@@ -71,6 +71,7 @@ class Readings {
     bool differs = false;
     std::map<NodeId, Seen> latest = {};            // by the node that was asked
     std::vector<std::vector<Reply>> repeats = {};  // by the node that answered
+    std::optional<Reply> after_login = {};
   };
   struct Mismatch {
     const Seen* first = nullptr;

@@ -75,7 +75,7 @@ class ArgumentDrawer {
   Json value(ShapeId id, const Slot& slot) {
     if (++parts_ > kMaxParts || slot.depth > kMaxShapeDepth) return nullptr;
     const Shape& shape = api_.shapes[id];
-    if (shape.format == kLifetime) return next_lifetime(shape, slot.field, acceptance_);
+    if (shape.is_special(kLifetime)) return next_lifetime(shape, slot.field, acceptance_);
     switch (shape.kind) {
       case ShapeKind::boolean: return one_of({false, true}, slot);
       case ShapeKind::unique: return number_ * kMaxParts + parts_;
@@ -205,12 +205,12 @@ class ArgumentDrawer {
       if (fixed != nullptr ? !fixed->shape : !is_sent(member, slot, inner)) continue;
       const ShapeId id = fixed != nullptr ? *fixed->shape : member.shape;
       Json drawn = value(id, inner);
-      if (drawn.is_null() && api_.shapes[id].format == kLifetime) continue;
+      if (drawn.is_null() && api_.shapes[id].is_special(kLifetime)) continue;
       object[member.name] = std::move(drawn);
       if (slot.field.find("/*") == std::string::npos) members_.emplace_back(inner, id);
     }
     for (const Shape::Member& member : shape.members) {
-      if (api_.shapes[member.shape].format == kFieldMask && object.value(member.name, Json()) == "")
+      if (api_.shapes[member.shape].is_special(kFieldMask) && object.value(member.name, Json()) == "")
         object[member.name] = mask_for(object, slot.member(member.name));
     }
     return object;

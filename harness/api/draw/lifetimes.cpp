@@ -82,7 +82,7 @@ std::vector<Json> numbers_for(const std::string& name, const Shape& shape, Durat
   std::vector<Json> others = shape.values;
   others.emplace_back(enough);
   std::ranges::copy_if(others, std::back_inserter(all), [&](const Json& one) {
-    return one >= std::max(shape.min.value_or(1), 1L) && one < longest;
+    return one >= std::max(shape.min.value_or(1), enough / 6) && one < longest;
   });
   return all;
 }
@@ -114,7 +114,7 @@ bool may_expire_within(const Api& api, ShapeId id, const Json& value, int depth)
     if (!value.is_object()) break;
     const Shape& own = api.shapes[member.shape];
     const Json sent = value.value(member.name, Json());
-    if (own.format != kLifetime) {
+    if (!own.is_special(kLifetime)) {
       if (may_expire_within(api, member.shape, sent, depth + 1)) return true;
     } else if (std::ranges::count(std::span(own.values).subspan(1), sent) > 0) {
       if (sent.is_null() ? member.is_required : !is_long_duration(sent)) return true;

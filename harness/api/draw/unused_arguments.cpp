@@ -24,6 +24,8 @@ bool rename_to_unused(const TestedApi& api, const Call& call, const Shape& recor
       has_name |= rename_to_unused(api, call, shape, value, inner);
     } else if (declared.kind == Shape::Kind::constant && declared.values.size() == 1) {
       continue;
+    } else if (!shape.matches.empty() && shape.matches.size() <= kPoolSize) {
+      return false;  // Its pattern leaves no name that is never drawn.
     } else if (value.is_string()) {
       const bool is_number = shape.format.find("int") != std::string::npos;
       const std::string name = pool_text(shape, is_number ? kUnusedId : kUnusedNumber);

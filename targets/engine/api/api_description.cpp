@@ -169,8 +169,8 @@ class ApiReader {
     read_statuses(fields);
     read_comparison(fields);
     read_credentials(fields, parts_, api_);
-    find_login(api_);
     read_selections(fields);
+    find_login(api_);
     if (const auto pages = fields.find("pages")) read_pages(*pages);
     if (!operations) find_cursors(api_);
     fields.refuse_unknown();

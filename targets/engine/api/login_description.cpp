@@ -85,7 +85,7 @@ void read_expired(const Place& place, const ApiDescription& api, api::Login& log
   for (const Place& item : place.value().is_array() ? place.items("statuses") : std::vector{place}) {
     const std::string status = api::bare_text(item.value());
     // The call is sent again, so the status must rule out an effect.
-    const bool is_of_http = status.size() == 3 && status >= "300" && status <= "499";
+    const bool is_of_http = status.size() == 3 && status >= "400" && status <= "499";
     if (api.proto ? !api::is_grpc_status(status) || status == "OK" : !is_of_http)
       item.refuse(api.proto ? R"(expected a status such as "UNAUTHENTICATED")"
                             : "expected a status such as 401 or 403");
@@ -127,15 +127,15 @@ int likeness_to_login(const api::Api& api, const api::Call& call) {
       call.route.path.find('{') != std::string::npos)
     return 0;
   const std::string& path = call.route.path;
-  if (!api.token_path.empty() && ("/" + api.token_path).ends_with(path)) return 5;
+  if (!api.token_path.empty() && ("/" + api.token_path).ends_with(path)) return 3;
   std::string words = " ";
   for (const std::string& word : api::words_in(call.name + " " + path)) words += word + " ";
   const auto has = [&words](const char* word) { return words.find(word) != std::string::npos; };
   if (has(" refresh ") || has(" logout ") || has(" out ") || api::is_deletion(call)) return 0;
-  if (has(" login ") || has(" log in ") || has(" signin ") || has(" sign in ")) return 4;
+  if (has(" login ") || has(" log in ") || has(" signin ") || has(" sign in ")) return 2;
   const bool has_secured = std::ranges::any_of(api.calls, &api::Call::is_secured);
-  if (has_secured && (has(" authenticate ") || has(" token ") || has(" session "))) return 3;
-  return has_secured ? 1 : 0;
+  const bool may_be = has(" authenticate ") || has(" auth ") || has(" token ") || has(" session ");
+  return has_secured && may_be ? 1 : 0;
 }
 
 }  // namespace
@@ -170,9 +170,7 @@ void find_login(ApiDescription& api) {
   std::vector<int> likenesses;
   for (const api::Call& call : api.calls) likenesses.push_back(likeness_to_login(api, call));
   const auto best = std::ranges::max_element(likenesses);
-  // Any write may be the login if it alone needs no credentials.
-  if (best == likenesses.end() || *best == 0 || (*best == 1 && std::ranges::count(likenesses, 1) > 1))
-    return;
+  if (best == likenesses.end() || *best == 0) return;
   const api::Call& call = api.calls[static_cast<std::size_t>(best - likenesses.begin())];
   api.login = api::Login{call, usual_arguments(api, call)};
   api.token = secret_placeholder(api::kTokenSecret);

@@ -227,6 +227,15 @@ Survival read_survival(const Place& place, const std::vector<Choice>& settings) 
   return survival;
 }
 
+void add_secrets(const Place& all, DescriptionParts& parts) {
+  const Names secrets = names_of_secrets(all.value());
+  parts.add_secrets(secrets);
+  for (const std::string& name : std::set(secrets.begin(), secrets.end())) {
+    if (std::ranges::count(secrets, name) > 1)
+      all.refuse(fmt::format("the secret '{}' is taken twice; give one another name", name));
+  }
+}
+
 void read_software(Fields& fields, const DescriptionParts& parts, TargetDescription& target) {
   if (const auto packages = fields.find("packages"))
     target.packages = packages->texts(R"(names of Debian packages: ["redis-server"])");
@@ -246,7 +255,7 @@ TargetDescription read_target(const Place& all, const std::filesystem::path& fol
   const auto install = fields.find("install");
   DescriptionParts parts(folder, target.settings, install.has_value());
   if (has_own_nodes) parts.expect_images();
-  parts.add_secrets(names_of_secrets(all.value()));
+  add_secrets(all, parts);
   if (const auto tls = fields.find("tls"); tls && tls->value() != Json(false)) {
     target.tls = read_tls(*tls, parts);
     parts.expect_tls();

@@ -111,8 +111,9 @@ TEST_F(ApiConnections, LogsInAgainWhenATokenIsLostOrBelongsToAnotherNode) {
 TEST_F(ApiConnections, ACallThatNoTokenHelpsIsRefusedWithoutFurtherLogins) {
   describe(with_scheme());
   serve_sessions(bearer_token);
+  for (int i = 0; i < 3; ++i) EXPECT_EQ(read(0, "admin").kind, Reply::Kind::unserved);
   for (int i = 0; i < 5; ++i) EXPECT_EQ(read(0, "admin").kind, Reply::Kind::refused);
-  EXPECT_EQ(logins, 1);
+  EXPECT_EQ(logins, 3);
 }
 
 TEST_F(ApiConnections, ALoginThatIsRefusedIsNoAnswerOfTheCall) {
@@ -140,6 +141,7 @@ TEST_F(ApiConnections, ATokenGoesWhereItsSchemeOrTheUserSays) {
     "login": {"call": "POST /login", "with": {"password": "sesame"}, "take": {"t": {"header": "X-Token"}}}})",
                     [](Sent sent) { return sent.headers["Own"].substr(2); }));
   EXPECT_FALSE(works("{type: oauth2}", R"({"login": false})", bearer_token));
+  EXPECT_FALSE(works("{type: oauth2}", R"({"leave_out": "login"})", bearer_token));
 }
 
 TEST_F(ApiConnections, MistakesInALoginAreNamed) {
@@ -184,18 +186,41 @@ TEST_F(ApiConnections, ReadsAllPagesAndLeavesOutTheirCursors) {
   EXPECT_EQ(items_with("p", in_header, R"({"pages": {"list": false}})"), R"({"items":[0,1]})");
 }
 
-TEST_F(ApiConnections, AListingThatDoesNotEndIsNoAnswer) {
+TEST_F(ApiConnections, AListingEndsAtItsLimitOrWhereItsCursorFails) {
   describe(kWithPages);
   int count = 0;
   service = [&count](const Sent& /*sent*/) { return done({{"items", {++count}}, {"cursor", std::to_string(count)}}); };
-  EXPECT_EQ(read().status, "too-many-pages");
-  EXPECT_EQ(count, 100);
+  EXPECT_EQ(read().body["items"].size(), 100);
   service = [](const Sent& /*sent*/) { return done({{"items", {1}}, {"cursor", "same"}}); };
   EXPECT_EQ(read().body.dump(), R"({"items":[1]})");
   service = [](const Sent& sent) {
     return sent.arguments.empty() ? done({{"items", {1}}, {"cursor", "a"}}) : Reply{Reply::Kind::unserved, "refused"};
   };
   EXPECT_FALSE(read().is_answer());
+}
+
+TEST_F(ApiConnections, JoinsMapsAndGoesOnAfterEmptyPagesUntilAFeedBlocks) {
+  describe(kWithPages);
+  service = [](const Sent& sent) {
+    const int page = sent.arguments.value("page_token", 0);
+    if (page == 4) return Reply{Reply::Kind::silent, "timeout"};
+    Json notes = Json::object();
+    if (page % 3 == 0) notes[std::to_string(page)] = "text";
+    return done({{"notes", notes}, {"cursor_count", 7}, {"next_cursor", page + 1}});
+  };
+  EXPECT_EQ(read().body.dump(), R"({"notes":{"0":"text","3":"text"},"cursor_count":7})");
+}
+
+TEST_F(ApiConnections, ARedirectToTheLoginIsNoSuccessAndARefusedLoginShowsNoSecret) {
+  describe(with_scheme(), R"({"login": "login"})");
+  cluster_secrets().set("root", "root-secret");
+  service = [this](const Sent& sent) -> Reply {
+    if (sent.call != "login") return {Reply::Kind::done, "303", {}, {}, {{"location", "/login?a"}}};
+    if (++logins > 1) return {Reply::Kind::refused, "422", "root-secret, root-secret"};
+    return done({{"token", "a-long-session"}});
+  };
+  EXPECT_EQ(read().status, "401");
+  EXPECT_EQ(read().body, "422 {secret:root}, {secret:root}");
 }
 
 }  // namespace faultline::api::connections_test

@@ -161,6 +161,7 @@ TEST(ApiLearning, ALifetimeIsSpeltInOtherWaysOrLeftOut) {
   EXPECT_EQ(accepted_with("{type: string, format: duration, example: 5s}", "1h"), std::pair(100, false));
   EXPECT_EQ(accepted_with("{type: integer}", 10'000'000), std::pair(100, false));
   EXPECT_EQ(accepted_with("{type: integer, example: 600}", 600), std::pair(100, true));
+  EXPECT_EQ(accepted_with("{type: integer, example: 4}", 4).first, 0);
   EXPECT_EQ(accepted_with("{type: integer}", nullptr), std::pair(100, true));
 }
 

@@ -60,6 +60,16 @@ bool are_equal(const Json& one, const Json& other, bool in_any_order) {
   return false;
 }
 
+TEST(ApiNoise, OnlyAFieldThatEachLoginChangesIsIgnored) {
+  const auto answer = [](int sessions, int notes) {
+    return Reply{Reply::Kind::done, "200", {{"sessions", sessions}, {"notes", notes}}};
+  };
+  Noise noise({}, {});
+  noise.learn_from_logins("me", answer(1, 5), answer(2, 4), answer(3, 4));
+  EXPECT_TRUE(noise.is_ignored("me /sessions"));
+  EXPECT_FALSE(noise.is_ignored("me /notes"));
+}
+
 TEST(ApiNoise, DifferencesAgreeWithBruteForce) {
   Rng rng(1);
   Noise strict({}, {});
