@@ -117,6 +117,7 @@ add_custom_command(OUTPUT ${FAULTLINE_LIBRARY_MAPPINGS}
 faultline_library(faultline_folder COLD
   SOURCES
     engine/api/api_description.cpp
+    engine/api/call_selection.cpp
     engine/api/login_description.cpp
     engine/api/operation_list.cpp
     engine/api/transports.cpp

@@ -64,8 +64,9 @@ struct Shape {
 };
 
 // A constant with one of these formats is drawn in its own way. Those of a description have none.
-inline constexpr const char* kFieldMask = "field-mask";  // It names a field of the object beside it.
-inline constexpr const char* kLifetime = "lifetime";     // The first value that works is taken.
+inline constexpr const char* kFieldMask =
+    "field-mask";                                     // It names a field of the object beside it.
+inline constexpr const char* kLifetime = "lifetime";  // The first value that works is taken.
 
 // Returns the first few short texts that stand in quotes, such as US in `a country, e.g. "US"`.
 inline std::vector<std::string> quoted_in(std::string_view prose) {
@@ -144,8 +145,9 @@ struct SecurityScheme {
 // A call that the description has, but Faultline cannot send.
 struct UnusableCall {
   std::string name;
-  std::string why;                      // "it takes a stream"
-  std::optional<Call> as_a_read = {};  // It can be sent after all if the user says that it only reads.
+  std::string why;  // "it takes a stream"
+  std::optional<Call> as_a_read =
+      {};  // It can be sent after all if the user says that it only reads.
 };
 inline constexpr const char* kUnreadStream =
     "it returns a stream; if that ends by itself and changes nothing, list the call in 'reads'";

@@ -19,7 +19,8 @@ bool says_failure(const FailureField& field, const Json& body) {
 
 bool has_items(const Json& page) {
   bool has_one = false;
-  for_each_leaf(page, [&](const Leaf& leaf, const Json& /*value*/) { has_one |= leaf.path != leaf.pointer; });
+  for_each_leaf(
+      page, [&](const Leaf& leaf, const Json& /*value*/) { has_one |= leaf.path != leaf.pointer; });
   return has_one;
 }
 
@@ -40,7 +41,7 @@ Reply without_login(const Reply& login) {
 }  // namespace
 
 Task<Reply> Connections::send_once(NodeId node, const Call& call, const Json& arguments,
-                              Duration timeout) {
+                                   Duration timeout) {
   OfNode& its = nodes_[node];
   if (its.idle.empty()) its.idle.push_back(make_(node, its.count++));
   std::unique_ptr<Transport> transport = std::move(its.idle.back());

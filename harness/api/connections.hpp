@@ -44,10 +44,10 @@ class Connections {
   std::map<NodeId, OfNode> nodes_;
   Credentials credentials_{api_};
   Json login_arguments_ = api_.login ? api_.login->arguments : Json();
-  int logins_ = 0;                   // that have succeeded
-  std::set<std::string> admitted_;   // the calls that have got past the check of their credentials
+  int logins_ = 0;                  // that have succeeded
+  std::set<std::string> admitted_;  // the calls that have got past the check of their credentials
   std::map<std::string, int> turned_away_;  // by call: how often a new token has not helped
-  std::set<std::string> paged_;  // the calls that have answered for a later page
+  std::set<std::string> paged_;             // the calls that have answered for a later page
 };
 
 }  // namespace faultline::api

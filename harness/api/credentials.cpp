@@ -62,8 +62,9 @@ void note_given_secrets(const TestedApi& api) {
   for (const auto& [name, value] : api.headers) note(name, value);
   if (!api.login) return;
   for (const auto& [name, value] : api.login->headers) note(name, value);
-  for_each_leaf(api.login->arguments,
-                [&note](const Leaf& leaf, const Json& value) { note(leaf.name, bare_text(value)); });
+  for_each_leaf(api.login->arguments, [&note](const Leaf& leaf, const Json& value) {
+    note(leaf.name, bare_text(value));
+  });
 }
 
 }  // namespace
@@ -118,7 +119,8 @@ Credentials::Signed Credentials::sign(NodeId node, const Call& call, const Json&
   }
   if (const std::string token = printable(filled(api_.token)); is_known(token) && !is_login) {
     const SecurityScheme& scheme = api_.scheme;
-    if (scheme.in == In::query && result.arguments.is_object()) result.arguments[scheme.name] = token;
+    if (scheme.in == In::query && result.arguments.is_object())
+      result.arguments[scheme.name] = token;
     if (scheme.in == In::cookie) session.cookies.emplace(scheme.name, token);
     if (scheme.in == In::header) {
       const std::string sent = scheme.prefix == "Basic " ? base64_encode(token) : token;

@@ -1,5 +1,5 @@
-// Credentials: the tokens and cookies of a run. They are added to each request, and the secrets among
-// them are taken out of each answer, so that neither a history nor a comparison sees them.
+// Credentials: the tokens and cookies of a run. They are added to each request, and the secrets
+// among them are taken out of each answer, so that neither a history nor a comparison sees them.
 //
 // All nodes get those of the first login. A node that has refused them gets its own, since some
 // services keep their sessions in each node's memory.

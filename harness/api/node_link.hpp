@@ -1,8 +1,8 @@
 // NodeLink: one TCP connection from the clients' network to a port of a node, with or without TLS.
 // On the event loop.
 //
-// It is closed by a reset, so that the kernel does not go on for minutes to deliver what a node that
-// is cut off did not get.
+// It is closed by a reset, so that the kernel does not go on for minutes to deliver what a node
+// that is cut off did not get.
 #pragma once
 
 #include <chrono>

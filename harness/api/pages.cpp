@@ -21,9 +21,9 @@ bool is_cursor(Words words) {
       has_any(words, {"cursor", "continuation", "continue", "marker", "bookmark"}) ||
       (has_any(words, {"token"}) && has_any(words, {"page", "next", "pagination", "starting"}));
   std::erase_if(words, [](const std::string& word) {
-    return has_any({word}, {"cursor", "continuation", "continue", "marker", "bookmark", "token",
-                            "page", "next", "pagination", "starting", "start", "after", "prev",
-                            "previou", "end"});
+    return has_any({word},
+                   {"cursor", "continuation", "continue", "marker", "bookmark", "token", "page",
+                    "next", "pagination", "starting", "start", "after", "prev", "previou", "end"});
   });
   return has_main_word && words.empty();
 }
@@ -138,7 +138,8 @@ std::optional<Json> take_next_page(const Api& api, const Call& call, const Json&
   std::vector<PageField> fields;
   collect_page_fields(page.body, "", fields);
   // A field that says "next" comes last, so it wins over one that repeats the current cursor.
-  std::ranges::stable_partition(fields, [](const auto& one) { return !has_any(one.words, {"next"}); });
+  std::ranges::stable_partition(fields,
+                                [](const auto& one) { return !has_any(one.words, {"next"}); });
   for (const PageField& field : fields) {
     const bool is_link = call.next_cursor.empty() && !call.route.method.empty() &&
                          has_any(words_in(field.pointer), {"next"}) && is_url(field.value);
@@ -147,8 +148,8 @@ std::optional<Json> take_next_page(const Api& api, const Call& call, const Json&
     const Json::json_pointer place(field.pointer);
     page.body.at(place.parent_pointer()).erase(place.back());
     if (has_any(field.words, {"prev", "previou", "start"})) continue;
-    if (field.value.is_null() || field.value.is_boolean() || field.value == "" || field.value == 0 ||
-        field.value == "0") {
+    if (field.value.is_null() || field.value.is_boolean() || field.value == "" ||
+        field.value == 0 || field.value == "0") {
       if (has_any(field.words, {"next"})) next.reset();
     } else if (is_link) {
       next.emplace(with_query_of(field.value, call, arguments));

@@ -35,7 +35,8 @@ int no_password(char* /*buffer*/, int /*size*/, int /*writes*/, void* /*data*/) 
 std::vector<Certificate> certificates_in(const std::string& source) {
   std::vector<Certificate> all;
   const std::shared_ptr<BIO> pem = open_pem(source);
-  while (X509* const one = pem ? PEM_read_bio_X509(pem.get(), nullptr, no_password, nullptr) : nullptr)
+  while (X509* const one =
+             pem ? PEM_read_bio_X509(pem.get(), nullptr, no_password, nullptr) : nullptr)
     all.emplace_back(one, X509_free);
   return all;
 }
@@ -122,8 +123,9 @@ void TlsSession::note_failure(int result) {
   if (check != X509_V_OK && SSL_get_verify_mode(session_.get()) == SSL_VERIFY_PEER) {
     const bool is_name =
         check == X509_V_ERR_IP_ADDRESS_MISMATCH || check == X509_V_ERR_HOSTNAME_MISMATCH;
-    problem_ = fmt::format("TLS: the node's certificate: {}{}", X509_verify_cert_error_string(check),
-                           is_name ? R"(; give the name that it has in "tls": {"name": ...})" : "");
+    problem_ =
+        fmt::format("TLS: the node's certificate: {}{}", X509_verify_cert_error_string(check),
+                    is_name ? R"(; give the name that it has in "tls": {"name": ...})" : "");
   } else {
     const char* const reason = ERR_reason_error_string(ERR_peek_error());
     problem_ = fmt::format("TLS: {}", reason != nullptr ? reason : "the session has failed");

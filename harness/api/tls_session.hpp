@@ -27,7 +27,7 @@ class TlsSession {
   std::string take_output();  // Returns the bytes that must be sent now.
   void receive(std::string_view bytes);
 
-  bool has_ended() const { return has_ended_; }  // by the node's wish
+  bool has_ended() const { return has_ended_; }            // by the node's wish
   const std::string& problem() const { return problem_; }  // empty while the session works
 
  private:

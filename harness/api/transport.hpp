@@ -29,7 +29,7 @@ struct Reply {
   std::string status = {};  // "404", "NOT_FOUND", "timeout"
   Json body = {};           // A body that is not JSON is a text.
   std::optional<NodeId> redirected_to = {};
-  Headers headers = {};   // Their names are in lower case.
+  Headers headers = {};    // Their names are in lower case.
   bool is_joined = false;  // The body was put together from the pages of a listing.
 
   // Returns an empty text if there is no such header.

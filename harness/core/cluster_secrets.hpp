@@ -15,7 +15,7 @@ using SecretValues = std::map<std::string, std::string>;  // by their names
 
 struct ClusterSecrets {
   SecretValues latest;
-  std::map<std::string, std::string> names;  // by every value that was ever seen
+  std::map<std::string, std::string> names;   // by every value that was ever seen
   std::map<std::string, std::string> others;  // the same for credentials without a placeholder
 
   void set(const std::string& name, const std::string& value) {

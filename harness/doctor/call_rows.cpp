@@ -59,8 +59,9 @@ std::vector<local::Finding> rows_of_calls(const api::TestedApi& api, const Histo
       {"api calls", has_read && has_written && of_credentials.empty(),
        fmt::format("{} of {} succeeded:{}", shares.size() - failed.size(), shares.size(),
                    in_lines(shares)),
-       has_ended_early           ? "the trial has ended early; see 'api nodes'"
-       : !of_credentials.empty() ? of_credentials
+       has_ended_early ? "the trial has ended early; see 'api nodes'"
+       : !of_credentials.empty()
+           ? of_credentials
            : R"(a read and a write must succeed; check "port", "base", "tls" and "failure")",
        true}};
   if (!failed.empty() && !has_ended_early) {

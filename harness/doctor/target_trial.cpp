@@ -22,9 +22,9 @@
 #include "harness/recordings/stored_target.hpp"
 #include "harness/registry/service_stacks.hpp"
 #include "harness/registry/target_folders.hpp"
+#include "harness/store/secrets_file.hpp"
 #include "targets/engine/api/api_description.hpp"
 #include "targets/engine/early_death.hpp"
-#include "harness/store/secrets_file.hpp"
 
 namespace faultline::doctor {
 namespace {

@@ -21,8 +21,8 @@ class ParsedProto {
 
   // Returns the first error as "NAME:LINE: WHY", or an empty text.
   const std::string& error() const;
-  // Returns whether `file` has the types and methods. That may hold in spite of an error, as it does
-  // for an edition that libprotobuf does not know, but then the file has nothing else.
+  // Returns whether `file` has the types and methods. That may hold in spite of an error, as it
+  // does for an edition that libprotobuf does not know, but then the file has nothing else.
   bool has_definitions() const { return has_definitions_; }
   int tokens() const { return tokens_; }
 

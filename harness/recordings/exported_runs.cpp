@@ -121,7 +121,8 @@ void add_secrets_of_target(const Json& part, Secrets& secrets) {
     for (const auto& [place, text] : flat.items()) {
       const bool is_literal = text.is_string() && !place.starts_with("/take/") &&
                               text.get<std::string>().find("{secret:") == std::string::npos;
-      if (is_literal) secrets.add_variable(place.substr(place.rfind('/') + 1), text, folder::kTargetFile);
+      if (is_literal)
+        secrets.add_variable(place.substr(place.rfind('/') + 1), text, folder::kTargetFile);
     }
   }
 }

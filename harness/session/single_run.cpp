@@ -39,8 +39,8 @@
 #include "harness/store/journal.hpp"
 #include "harness/store/journal_flusher.hpp"
 #include "harness/store/jsonl/jsonl.hpp"
-#include "harness/store/source.hpp"
 #include "harness/store/secrets_file.hpp"
+#include "harness/store/source.hpp"
 #include "targets/engine/folder/description.hpp"
 
 namespace faultline {

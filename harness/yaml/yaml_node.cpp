@@ -25,7 +25,8 @@ std::string string_of(const yaml_char_t* text) {
 // After the first problem, every function returns at once with a value that nobody uses.
 class TreeBuilder {
  public:
-  TreeBuilder(const std::string& text, const YamlOptions& options) : options_(options), max_bytes_(std::max(kMaxTreeBytes, kTreeBytesPerByte * text.size())) {
+  TreeBuilder(const std::string& text, const YamlOptions& options)
+      : options_(options), max_bytes_(std::max(kMaxTreeBytes, kTreeBytesPerByte * text.size())) {
     yaml_parser_initialize(&parser_);
     yaml_parser_set_input_string(&parser_, reinterpret_cast<const yaml_char_t*>(text.data()),
                                  text.size());

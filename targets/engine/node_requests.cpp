@@ -15,7 +15,8 @@ Task<HttpAnswer> NodeRequests::ask(NodePort& server, HttpRequest request, Time d
     auto& connection = connections_[server];
     if (!connection) {
       connection = std::make_unique<HttpConnection>(*environment_.powers().launching, server.node,
-                                                    server.port, server.has_tls ? api::Tls(tls_) : std::nullopt);
+                                                    server.port,
+                                                    server.has_tls ? api::Tls(tls_) : std::nullopt);
     }
     answer = co_await connection->ask(request, timeouts);
     if (!follows(answer) || !follow(answer.location, server, request)) break;

@@ -84,7 +84,8 @@ class Handler(BaseHTTPRequestHandler):
         except (OSError, http.client.HTTPException):
             status, value = 504, {}
         text = json.dumps(value).encode()
-        self.wfile.write(b"HTTP/1.1 %d X\r\nContent-Length: %d\r\n\r\n" % (status, len(text)) + text)
+        head = b"HTTP/1.1 %d X\r\nContent-Length: %d\r\n\r\n" % (status, len(text))
+        self.wfile.write(head + text)
 
     do_POST = do_GET
 

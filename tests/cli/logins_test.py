@@ -52,7 +52,8 @@ class Logins(ScratchTarget):
             "ready": {"http": "https://{address}:7000/up"},
             "tls": {"ca": "both.pem", "certificate": "both.pem", "key": "key.pem", "name": "store"},
             "timeouts": {"start": 5},
-            "api": {"login": {"call": "POST /login", "with": {"body": {"password": "{secret:key}"}}},
+            "api": {"login": {"call": "POST /login",
+                              "with": {"body": {"password": "{secret:key}"}}},
                     "pages": {"list": {"argument": "cursor", "next": "/next_cursor"}},
                     "operations": [
                         {"f": "add", "http": "POST /notes",
@@ -65,8 +66,8 @@ class Logins(ScratchTarget):
         for command in [
                 f"req -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout {key} -out csr "
                 "-subj /CN=store -addext subjectAltName=DNS:store",
-                f"ca -config ca.cnf -batch -selfsign -rand_serial -keyfile {key} -in csr -out {name} "
-                f"-startdate {year}0101000000Z -enddate 20990101000000Z"]:
+                f"ca -config ca.cnf -batch -selfsign -rand_serial -keyfile {key} -in csr "
+                f"-out {name} -startdate {year}0101000000Z -enddate 20990101000000Z"]:
             subprocess.run(["openssl", *command.split()], cwd=self.here / "kv", check=True,
                            capture_output=True)
 

@@ -35,7 +35,8 @@ const std::array kLayers = {
     Layer{"harness/proto", {}},
     Layer{"harness/environments/linux", {}},
     Layer{"harness/messages", {"harness/json", "harness/proto"}},
-    Layer{"harness/api", {"harness/generators", "harness/json", "harness/proto", "harness/yaml", "checkers"}},
+    Layer{"harness/api",
+          {"harness/generators", "harness/json", "harness/proto", "harness/yaml", "checkers"}},
     Layer{"harness/coverage", {"harness/store"}},
     Layer{"harness/environments", {"harness/coverage", "harness/messages", "harness/yaml"}},
     Layer{"harness/models", {"harness/environments/linux", "harness/json", "checkers"}},
@@ -86,7 +87,9 @@ const std::array kLayers = {
            "checkers"}},
     Layer{"checkers", {}},
     Layer{"nemeses", {}},
-    Layer{"targets", {"harness/api", "harness/environments", "harness/json", "harness/messages", "harness/proto"}},
+    Layer{"targets",
+          {"harness/api", "harness/environments", "harness/json", "harness/messages",
+           "harness/proto"}},
     Layer{"workloads", {"harness/generators", "checkers"}},
 };
 constexpr std::string_view kSeeAll[] = {"harness/cli", "tests"};

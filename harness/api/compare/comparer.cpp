@@ -197,7 +197,8 @@ Task<> Comparer::read_at_rest() {
   }
   co_await read(health_.nodes, read_.faults != begun_.faults || has_restarted_);
   if (is_new && connections_.has_logged_in()) co_await read_after_logins();
-  const bool is_final = health_.is_whole && failed_login_.empty() && !quiet_.needs_barrier() && !is_spoiled();
+  const bool is_final =
+      health_.is_whole && failed_login_.empty() && !quiet_.needs_barrier() && !is_spoiled();
   if (is_final) quiet_.see_wait();
   if (is_final || read_.changes == begun_.changes) read_ = begun_;
 }

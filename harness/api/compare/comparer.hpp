@@ -69,7 +69,7 @@ class Comparer {
   std::map<std::string, std::pair<NodeId, Request>> silent_;
   std::map<std::string, std::string> reported_noise_;
   bool has_found_ = false;
-  std::string failed_login_;  // the status of the latest login, unless that has succeeded
+  std::string failed_login_;           // the status of the latest login, unless that has succeeded
   bool has_unknown_lifetime_ = false;  // A write may have made something that expires in the run.
   bool has_restarted_ = false;  // The nodes were restarted since the readings began.
 

@@ -55,7 +55,8 @@ void Effects::see_read(const Request& read, const Reply& reply) {
   constexpr std::size_t kMaxChanges = 8;
   if (!reply.is_answer()) return;
   if (latest_.size() == kMaxRemembered) latest_.clear();
-  const std::string key = read.call->name + json_text(read.arguments) + (reply.is_joined ? "+" : "");
+  const std::string key =
+      read.call->name + json_text(read.arguments) + (reply.is_joined ? "+" : "");
   const Answer now{reply, writes_};
   const Answer earlier = std::exchange(latest_.try_emplace(key, now).first->second, now);
   if (earlier.writes == writes_ ||

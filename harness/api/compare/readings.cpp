@@ -278,9 +278,9 @@ void Readings::decide_unanswered(const Setup& setup, Reading& reading, Duration 
   const bool hangs = are_all(Reply::Kind::silent);
   // A stream may go on for ever by design.
   const bool matters = was_answered || (hangs && !reading.read.call->returns_stream);
-  const Duration patience = matters                                  ? kPatienceWithErrors * setup.patience
+  const Duration patience = matters ? kPatienceWithErrors * setup.patience
                             : hangs || are_all(Reply::Kind::unknown) ? 0
-                                                            : setup.patience;
+                                                                     : setup.patience;
   reading.is_open = waited < patience;
   if (reading.is_open || !matters || reading.latest.empty()) return;
   outcome.anomalies.push_back(unanswered(reading.read, reading.latest.begin()->second, waited));

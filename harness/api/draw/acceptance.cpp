@@ -17,10 +17,9 @@ bool names_argument(const std::string& refusal, const std::string& name) {
   constexpr std::string_view kId = "id ";
   const std::string words = as_words(name);
   const bool is_longer_id = words.size() > kId.size() + 1 && words.ends_with(" id ");
-  return words != " " &&
-         (refusal.find(words) != std::string::npos ||
-          (is_longer_id && refusal.find(words.substr(0, words.size() - kId.size()) + "not ") !=
-                               std::string::npos));
+  return words != " " && (refusal.find(words) != std::string::npos ||
+                          (is_longer_id && refusal.find(words.substr(0, words.size() - kId.size()) +
+                                                        "not ") != std::string::npos));
 }
 
 std::string Acceptance::of_value(const Json& literal) {

@@ -70,8 +70,9 @@ bool allows_at(const TestedApi& api, const Call& call, const std::string& path, 
 }
 
 bool has_form(std::string_view text, std::string_view form) {
-  return fits_pattern(form, text) && (form.find("**") != std::string_view::npos ||
-                                      std::ranges::count(form, '/') == std::ranges::count(text, '/'));
+  return fits_pattern(form, text) &&
+         (form.find("**") != std::string_view::npos ||
+          std::ranges::count(form, '/') == std::ranges::count(text, '/'));
 }
 
 }  // namespace faultline::api

@@ -102,8 +102,8 @@ class ArgumentDrawer {
     constexpr std::size_t kMaxWeighed = 64;
     if (values.size() > kMaxWeighed || slot.is_in_text) return shapes_rng_.pick(values);
     std::vector<std::uint32_t> weights;
-    for (const Json& one : values) 
- weights.push_back(Acceptance::weight_of(acceptance_.of_values(slot.field, {&one, 1})));
+    for (const Json& one : values)
+      weights.push_back(Acceptance::weight_of(acceptance_.of_values(slot.field, {&one, 1})));
     return values[shapes_rng_.weighted(weights)];
   }
 
@@ -210,7 +210,8 @@ class ArgumentDrawer {
       if (slot.field.find("/*") == std::string::npos) members_.emplace_back(inner, id);
     }
     for (const Shape::Member& member : shape.members) {
-      if (api_.shapes[member.shape].is_special(kFieldMask) && object.value(member.name, Json()) == "")
+      if (api_.shapes[member.shape].is_special(kFieldMask) &&
+          object.value(member.name, Json()) == "")
         object[member.name] = mask_for(object, slot.member(member.name));
     }
     return object;
@@ -220,8 +221,7 @@ class ArgumentDrawer {
     const std::string path = slot.path();
     if (path == call_.cursor) return false;
     const auto form = call_.forms.lower_bound(path);
-    const bool has_form =
-        form != call_.forms.end() && (form->first + "/").starts_with(path + "/");
+    const bool has_form = form != call_.forms.end() && (form->first + "/").starts_with(path + "/");
     if (member.is_required || member.group > 0 || has_form) return true;
     if (above.example != nullptr) return slot.example != nullptr;
     const std::uint32_t eighths = acceptance_.eighths_for(slot.field, above.field, eighths_);
@@ -249,7 +249,8 @@ class ArgumentDrawer {
       for (const auto& [slot, shape] : members_) {
         if (slot.field.starts_with(call_.name + " /body/") &&
             (best == nullptr || slot.depth < best->depth) &&
-            repeats_parameter(call_, slot.parent, slot.name, one.name) && allows(api_, shape, named))
+            repeats_parameter(call_, slot.parent, slot.name, one.name) &&
+            allows(api_, shape, named))
           best = &slot;
       }
       if (best != nullptr && rng_.chance(3, 4))
@@ -303,8 +304,9 @@ class ArgumentDrawer {
   // The two accounts of a transfer should differ, and so should the items of a list.
   void drop_used(const Slot& slot, decltype(Candidates::by_age)& candidates) const {
     for (auto& [age, values] : candidates) {
-      std::erase_if(values,
-                    [&](const KnownValue* one) { return used_.contains({one->thing, slot.parent}); });
+      std::erase_if(values, [&](const KnownValue* one) {
+        return used_.contains({one->thing, slot.parent});
+      });
     }
     std::erase_if(candidates, [](const auto& one) { return one.second.empty(); });
   }
@@ -314,7 +316,8 @@ class ArgumentDrawer {
   Json reused(const Shape& shape, const Slot& slot, Json fresh) {
     Candidates found = candidates_for(call_, shape, slot, memory_, Rng(shapes_rng_.next()));
     auto& candidates = found.by_age;
-    if (anchor_ && shape.kind != ShapeKind::answer && rng_.chance(7, 8)) drop_used(slot, candidates);
+    if (anchor_ && shape.kind != ShapeKind::answer && rng_.chance(7, 8))
+      drop_used(slot, candidates);
     if (candidates.empty()) return fresh;
     const bool is_listed = shape.kind == ShapeKind::constant || shape.format == "range" ||
                            (shape.kind == ShapeKind::integer && shape.max && *shape.max <= 1'000);

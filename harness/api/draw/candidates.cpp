@@ -66,8 +66,9 @@ class CandidateFinder {
     for (const auto& [place, odds] : found_) {
       if (odds * odds >= bar) candidates.by_age[place.first].push_back(&value_at(place));
     }
-    candidates.are_spared = (!is_blind && own.accepted > 0 && own.odds() > 3 * best) ||
-                            ((is_deletion(call_) || is_final(call_.name)) && are_few_left(candidates));
+    candidates.are_spared =
+        (!is_blind && own.accepted > 0 && own.odds() > 3 * best) ||
+        ((is_deletion(call_) || is_final(call_.name)) && are_few_left(candidates));
     return candidates;
   }
 
@@ -93,7 +94,7 @@ class CandidateFinder {
       for (const KnownValue* const known : values) {
         const Memory::State state = memory_.state_of(known->thing);
         if (!known->thing.empty() && !state.is_deleted && state.misses == 0 &&
- state.last_write != call_.name)
+            state.last_write != call_.name)
           things.insert(known->thing);
       }
     }
@@ -158,7 +159,8 @@ class CandidateFinder {
   // `/notes/{ref}` takes what `POST /notes` has returned, or a field of the schema that it returns.
   bool is_related(const Source& source) const {
     const auto type = call_.answer_types.find("");
-    const bool is_top = slot_.parent.empty() && (is_in_path_ ? is_last_in_path() : is_id_argument());
+    const bool is_top =
+        slot_.parent.empty() && (is_in_path_ ? is_last_in_path() : is_id_argument());
     return std::ranges::count(collections_, source.collection) > 0 ||
            (is_top && type != call_.answer_types.end() && type->second == source.type);
   }
@@ -197,10 +199,11 @@ class CandidateFinder {
       return std::min(guess, 2 * acceptance_.of(slot_.field, Acceptance::kLiteral).odds());
     const Memory::State state = memory_.state_of(known.thing);
     const Tries in_state = acceptance_.of(slot_.field, Acceptance::of_state(state.last_write));
-    const bool is_gone = state.is_deleted || (!call_.is_read && !state.last_write.empty() && is_final(state.last_write));
+    const bool is_gone = state.is_deleted || (!call_.is_read && !state.last_write.empty() &&
+                                              is_final(state.last_write));
     const std::int64_t factor = std::min(in_state.odds(is_gone ? 100 : 500), 600L);
     return acceptance_.of(slot_.field, known.source).odds(guess) * factor / 500 /
- (1 + 2 * state.misses);
+           (1 + 2 * state.misses);
   }
 
   // Returns the fixed segments between this parameter and the one before it.

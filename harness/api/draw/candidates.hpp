@@ -1,10 +1,10 @@
 // Finds the values of earlier calls that an argument may take. Pure functions.
 //
 // Each value gets a guess of its odds: high if the description links the two, or if their names or
-// forms agree, as in RESTler (Atlidakis and others, ICSE 2019); lower if they only share a schema or
-// a collection in the path. The service's answers then correct the guess, by the field that the value
-// came from and by the last write that has had it. If a call has only been refused, any value that
-// the service has made up is tried.
+// forms agree, as in RESTler (Atlidakis and others, ICSE 2019); lower if they only share a schema
+// or a collection in the path. The service's answers then correct the guess, by the field that the
+// value came from and by the last write that has had it. If a call has only been refused, any value
+// that the service has made up is tried.
 #pragma once
 
 #include <map>
@@ -29,7 +29,7 @@ struct Slot {
   std::string path() const { return field.substr(field.find(' ') + 1); }
   Slot member(const std::string& key) const {
     const bool has_it = example != nullptr && example->is_object() && example->contains(key);
-    return {field + pointer_step(key), key, name, depth + 1, is_in_text,
+    return {field + pointer_step(key),           key, name, depth + 1, is_in_text,
             has_it ? &example->at(key) : nullptr};
   }
   Slot item(std::size_t i) const {

@@ -31,7 +31,8 @@ bool is_long_duration(const Json& example) {
   const std::string text = example.is_string() ? example.get<std::string>() : "";
   const std::size_t digits = std::min(text.find_first_not_of("PT"), text.size());
   std::int64_t number = 0;
-  const auto [stop, error] = std::from_chars(text.data() + digits, text.data() + text.size(), number);
+  const auto [stop, error] =
+      std::from_chars(text.data() + digits, text.data() + text.size(), number);
   const std::string unit = lower_ascii(stop);
   if (error != std::errc() || unit.empty() || unit.starts_with("ms")) return false;
   const std::int64_t least = unit[0] == 's' ? kLongestRun : unit[0] == 'm' ? 60 : 1;
@@ -52,7 +53,8 @@ std::vector<Json> texts_for(const std::string& name, const Shape& shape) {
 // A lifetime such as `valid_days` outlasts a run with any value, and so does an `expiry_year`.
 std::vector<Json> coarse_numbers_for(const std::string& name, const Shape& shape) {
   constexpr std::int64_t kFarYear = 2'099;
-  const std::int64_t usual = has_word(name, {"year"}) && shape.min.value_or(kFarYear) > 1 ? kFarYear : 2;
+  const std::int64_t usual =
+      has_word(name, {"year"}) && shape.min.value_or(kFarYear) > 1 ? kFarYear : 2;
   return {std::max(std::min(usual, shape.max.value_or(usual)), shape.min.value_or(1))};
 }
 

@@ -7,7 +7,8 @@
 namespace faultline::api {
 
 // Fixes each argument that is named like a lifetime, such as "ttl" or "expires_in". It gets values
-// that outlast a run. If it cannot have one, it gets its smallest value, and `settle` grows to that.
+// that outlast a run. If it cannot have one, it gets its smallest value, and `settle` grows to
+// that.
 void fix_lifetimes(TestedApi& api);
 
 // Returns the first value of such an argument that is not known to be refused. Null leaves it out.

@@ -173,8 +173,9 @@ class Memory::ExchangeBuilder {
   std::string thing_of(const Leaf& leaf, const std::string& type, const std::string& text) const {
     if (is_distinctive(text)) return text;
     const std::string name = joined_words(leaf.name);
-    const std::vector<std::string> owner =
-        words_in(!type.empty() ? type : leaf.parent.empty() ? collection_ : leaf.parent);
+    const std::vector<std::string> owner = words_in(!type.empty()         ? type
+                                                    : leaf.parent.empty() ? collection_
+                                                                          : leaf.parent);
     return (is_identifier(name) && !owner.empty() ? owner.front() : "") + name + " " + text;
   }
 
@@ -194,7 +195,8 @@ class Memory::ExchangeBuilder {
     if (!type.empty()) owners = {type + " " + (leaf.parent.empty() ? collection_ : leaf.parent)};
     std::set<std::string> keys;
     for (const std::string& owner : owners) {
-      for (std::string& key : keys_of_argument(call_, owner, leaf.name)) keys.insert(std::move(key));
+      for (std::string& key : keys_of_argument(call_, owner, leaf.name))
+        keys.insert(std::move(key));
     }
     return keys;
   }
@@ -227,7 +229,8 @@ const Memory::Origin* Memory::origin_of(const Json& drawn) const {
   return found == references_.end() ? nullptr : &found->second;
 }
 
-void Memory::see_outcome(const Call& call, const CallOp& done, const Json& drawn, bool is_accepted) {
+void Memory::see_outcome(const Call& call, const CallOp& done, const Json& drawn,
+                         bool is_accepted) {
   std::set<std::string> fields;
   collect_fields(drawn, call.name + " ", fields);
   for (const std::string& field : fields)
@@ -247,7 +250,8 @@ void Memory::see_outcome(const Call& call, const CallOp& done, const Json& drawn
     is_any_suspect |= is_suspect(leaf, value);
   });
   for_each_leaf(drawn, [&](const Leaf& leaf, const Json& value) {
-    if (is_any_named ? names_argument(refusal, leaf.name) : !is_any_suspect || is_suspect(leaf, value))
+    if (is_any_named ? names_argument(refusal, leaf.name)
+                     : !is_any_suspect || is_suspect(leaf, value))
       count_choice(call, leaf.path, value, is_accepted, is_missing);
   });
 }

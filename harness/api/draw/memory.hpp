@@ -30,7 +30,7 @@ struct Source {
   std::string type;        // the name of the schema that has the field, if it is known
   std::string collection;  // the last fixed segment of the call's path: "notes"
   Json sample;
-  std::string path;  // of the field: "/meta/node"
+  std::string path;          // of the field: "/meta/node"
   bool is_accepted = false;  // A call has succeeded with one of its values.
 };
 
@@ -98,14 +98,15 @@ class Memory {
   };
 
   const Origin* origin_of(const Json& drawn) const;
-  void count_choice(const Call& call, const std::string& path, const Json& value, bool is_accepted, bool is_missing);
+  void count_choice(const Call& call, const std::string& path, const Json& value, bool is_accepted,
+                    bool is_missing);
 
   std::deque<Exchange> exchanges_;
   std::map<std::string, Origin> origins_;     // For each text, the first place that had it.
   std::map<std::string, Origin> references_;  // by the references that were handed out
   std::map<std::string, Source> sources_;
   std::set<std::string> fields_;
-  std::map<std::string, int> novelty_;  // by path: the new texts less the known ones
+  std::map<std::string, int> novelty_;   // by path: the new texts less the known ones
   std::map<std::string, State> states_;  // by thing
   Acceptance acceptance_;
 };

@@ -22,9 +22,9 @@ std::string in_boost_syntax(std::string pattern) {
   static const boost::regex kWide(R"(\\x\{(?!00)[0-9a-fA-F]{4}\})");
   pattern = boost::regex_replace(pattern, kCode, R"(\\x{$1})");
   pattern = boost::regex_replace(pattern, kWide, R"(\\x{7f})");
-  for (const auto& [from, to] : {std::pair("\\p{L}", "\\p{alpha}"), std::pair("\\p{N}", "\\d"),
-                                 std::pair("\\p{Lu}", "\\u"), std::pair("\\p{Ll}", "\\l"),
-                                 std::pair("\\p{Nd}", "\\d"), std::pair("(?P<", "(?<")}) {
+  for (const auto& [from, to] :
+       {std::pair("\\p{L}", "\\p{alpha}"), std::pair("\\p{N}", "\\d"), std::pair("\\p{Lu}", "\\u"),
+        std::pair("\\p{Ll}", "\\l"), std::pair("\\p{Nd}", "\\d"), std::pair("(?P<", "(?<")}) {
     for (std::size_t at = 0; (at = pattern.find(from, at)) != std::string::npos;)
       pattern.replace(at, std::string_view(from).size(), to);
   }

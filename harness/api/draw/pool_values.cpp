@@ -88,7 +88,8 @@ void fill_patterns(Api& api) {
       std::vector<std::string> usual;
       for (const char* const format : {shape.format.c_str(), "email", "uri", "ipv4", "date"}) {
         for (const int number : {1, 2, 3, kUnusedNumber})
-          usual.push_back(pool_text({.min = shape.min, .max = shape.max, .format = format}, number));
+          usual.push_back(
+              pool_text({.min = shape.min, .max = shape.max, .format = format}, number));
       }
       entry->second = texts_matching(shape.pattern, std::get<1>(wish), std::get<2>(wish), usual);
       std::erase_if(entry->second, [&usual](const std::string& text) {

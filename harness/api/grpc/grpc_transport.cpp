@@ -52,14 +52,11 @@ Reply grpc_silence(const NodeLink::Transfer& last) {
 }
 
 // There is no grpc-timeout: the server's DEADLINE_EXCEEDED would hide a call that never ends.
-GrpcHeaders request_headers(const std::string& authority, const std::string& path,
-                            bool has_tls, const GrpcHeaders& more) {
-  GrpcHeaders all{{":method", "POST"},
-                  {":scheme", has_tls ? "https" : "http"},
-                  {":path", path},
-                  {":authority", authority},
-                  {"content-type", "application/grpc"},
-                  {"te", "trailers"}};
+GrpcHeaders request_headers(const std::string& authority, const std::string& path, bool has_tls,
+                            const GrpcHeaders& more) {
+  GrpcHeaders all{
+      {":method", "POST"},       {":scheme", has_tls ? "https" : "http"}, {":path", path},
+      {":authority", authority}, {"content-type", "application/grpc"},    {"te", "trailers"}};
   all.insert(all.end(), more.begin(), more.end());
   return all;
 }

@@ -183,7 +183,8 @@ class ProtoLoader {
                    ParsedProto& parsed) {
     for (const proto::DescriptorProto& type : types) {
       if (++types_ > kMaxMessageTypes)
-        return parsed.refuse(type, fmt::format("there are more than {} messages", kMaxMessageTypes));
+        return parsed.refuse(type,
+                             fmt::format("there are more than {} messages", kMaxMessageTypes));
       count_types(type.nested_type(), parsed);
     }
   }

@@ -32,7 +32,9 @@ class ProtoFiles {
     const auto found = options_.find(name);
     return found == options_.end() ? "" : found->second;
   }
-  std::string comment_of(std::string_view field) const { return options_of("//" + std::string(field)); }
+  std::string comment_of(std::string_view field) const {
+    return options_of("//" + std::string(field));
+  }
   // Returns an empty message, which must not outlive this object.
   std::unique_ptr<proto::Message> make(const proto::Descriptor* type) const {
     return std::unique_ptr<proto::Message>(factory_.GetPrototype(type)->New());

@@ -62,7 +62,8 @@ std::map<std::string, std::string> forms_in(const std::string& rule) {
 void note_types(const proto::Descriptor& type, const std::string& path, int depth, Call& call) {
   constexpr std::size_t kMaxTypes = 50;
   call.answer_types[path] = type.name();
-  for (int i = 0; depth > 0 && i < type.field_count() && call.answer_types.size() < kMaxTypes; ++i) {
+  for (int i = 0; depth > 0 && i < type.field_count() && call.answer_types.size() < kMaxTypes;
+       ++i) {
     const proto::FieldDescriptor& field = *type.field(i);
     if (field.message_type() == nullptr || field.is_map()) continue;
     note_types(*field.message_type(),

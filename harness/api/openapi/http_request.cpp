@@ -103,7 +103,8 @@ std::string styled_value(const HttpRoute::Parameter& parameter, const Json& valu
       percent_encoded(has_pairs ? parameter.prefix.substr(0, 1) : parameter.prefix, ";=");
   std::vector<std::string> items;
   for (const auto& [key, item] : value.items()) {
-    const std::string name = value.is_object() ? percent_encoded(key) + (has_pairs ? "=" : ",") : "";
+    const std::string name =
+        value.is_object() ? percent_encoded(key) + (has_pairs ? "=" : ",") : "";
     items.push_back(name + percent_encoded(plain_text(item), kept));
   }
   const std::string between = parameter.is_exploded && !prefix.empty() ? prefix : ",";
@@ -154,7 +155,7 @@ std::string write_multipart(std::string& out, const HttpRoute& route, const Json
     const bool is_file = part != nullptr && !part->file_type.empty();
     const bool is_json = value.is_object() || (part != nullptr && part->separator == kAsJsonText);
     const std::string rest =
-        is_file ? "; filename=\"file\"\r\nContent-Type: " + header_value(part->file_type)
+        is_file   ? "; filename=\"file\"\r\nContent-Type: " + header_value(part->file_type)
         : is_json ? "\r\nContent-Type: application/json"
                   : "";
     for (const std::string& item : is_json ? std::vector{json_text(value)} : item_texts(value)) {

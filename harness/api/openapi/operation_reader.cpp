@@ -285,7 +285,8 @@ class OperationReader {
       if (is_file && !is_multipart && (member.is_required || form.members.size() == 1))
         return false;
       auto part = std::ranges::find(route_.form, member.name, &HttpRoute::Parameter::name);
-      if (is_file && part == route_.form.end()) part = route_.form.insert(part, {.name = member.name});
+      if (is_file && part == route_.form.end())
+        part = route_.form.insert(part, {.name = member.name});
       if (part == route_.form.end()) continue;
       if (!is_file) part->file_type.clear();
       if (is_file && (part->file_type.empty() || part->file_type.ends_with('*')))

@@ -7,8 +7,8 @@ namespace faultline::api::openapi {
 
 bool needs_credentials(const Operation& operation);
 
-// Chooses the scheme by which a token is sent. A bearer token is preferred to a key in a header, and
-// that to a cookie, a key in the query, and a password.
+// Chooses the scheme by which a token is sent. A bearer token is preferred to a key in a header,
+// and that to a cookie, a key in the query, and a password.
 void read_security(const Element& root, DescriptionFiles& files, Api& api);
 
 }  // namespace faultline::api::openapi

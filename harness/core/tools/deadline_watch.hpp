@@ -1,8 +1,9 @@
 // DeadlineWatch: calls a function if it still exists at a deadline. On one event loop.
 //
-// Asio's timers of the same moment ring in an order that depends on all its other timers. A run from
-// a seed has timers that the run from its schedule lacks, so two connections that time out together
-// would be closed in different orders. These watches ring in the order in which they were made.
+// Asio's timers of the same moment ring in an order that depends on all its other timers. A run
+// from a seed has timers that the run from its schedule lacks, so two connections that time out
+// together would be closed in different orders. These watches ring in the order in which they were
+// made.
 #pragma once
 
 #include <boost/asio/any_io_executor.hpp>

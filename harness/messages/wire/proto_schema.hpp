@@ -23,7 +23,7 @@ class ProtoSchema {
   // Returns an error with the name or number of the file and the line if a file is malformed.
   static Result<ProtoSchema> parse(const std::vector<std::string>& texts_of_proto_files,
                                    const std::string& root_message,
- const std::vector<std::string>& names = {});
+                                   const std::vector<std::string>& names = {});
 
   // Returns the type of the request or reply for a path such as "/raft.Raft/Vote". The type is
   // empty if the schema lacks it.

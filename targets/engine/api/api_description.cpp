@@ -14,8 +14,8 @@
 #include "harness/api/pages.hpp"
 #include "harness/core/api_driver.hpp"
 #include "harness/core/errors.hpp"
-#include "harness/core/tools/closest_name.hpp"
 #include "harness/core/tools/utf8.hpp"
+#include "targets/engine/api/call_selection.hpp"
 #include "targets/engine/api/login_description.hpp"
 #include "targets/engine/api/operation_list.hpp"
 
@@ -24,21 +24,10 @@ namespace {
 
 constexpr const char* kApiForm = R"(a file, or an object such as {"openapi": "openapi.json"})";
 
-// A single item needs no brackets, and a list may be empty.
-std::vector<Place> one_or_more(const std::optional<Place>& place) {
-  if (!place || (place->value().is_array() && place->value().empty())) return {};
-  return place->value().is_array() ? place->items("") : std::vector{*place};
-}
-
 std::string lines_joined(std::string text) {
   for (std::size_t at = 0; (at = text.find('\n', at)) != std::string::npos; ++at)
     text.insert(at + 1, "  ");
   return text;
-}
-
-bool is_named(const api::Call& call, const std::string& pattern) {
-  return api::fits_pattern(pattern, call.name) || api::fits_pattern(pattern, call.route.path) ||
-         api::fits_pattern(pattern, call.route.method + " " + call.route.path);
 }
 
 // A description often names the port of some public server, which the nodes need not have. So this
@@ -142,7 +131,8 @@ class ApiReader {
     Fields fields(place, kApiForm);
     if (!place.value().is_object()) return;
     (void)fields.find("$schema");
-    parts_.add_secrets(names_of_secrets(Json{{"api", {{"login", place.value().value("login", Json())}}}}));
+    parts_.add_secrets(
+        names_of_secrets(Json{{"api", {{"login", place.value().value("login", Json())}}}}));
     check_secrets(place, parts_);
     const auto openapi = fields.find("openapi");
     const auto proto = fields.find("proto");
@@ -162,14 +152,14 @@ class ApiReader {
     if (const auto set = fields.find("set"))
       api_.settings = read_chosen_settings(*set, target_.settings);
     for (const api::Shape& shape : api_.shapes) {
-      if (shape.kind == api::Shape::Kind::answer) check_call_of(place, shape.format);
+      if (shape.kind == api::Shape::Kind::answer) check_call_of(place, shape.format, api_);
     }
     read_connection(fields);
     if (const auto failure = fields.find("failure")) read_failure(*failure);
     read_statuses(fields);
     read_comparison(fields);
     read_credentials(fields, parts_, api_);
-    read_selections(fields);
+    read_selections(fields, api_);
     find_login(api_);
     if (const auto pages = fields.find("pages")) read_pages(*pages);
     if (!operations) find_cursors(api_);
@@ -186,7 +176,7 @@ class ApiReader {
       };
       if (std::ranges::none_of(api_.shapes, has_it))
         value.refuse(fmt::format("no call has an argument '{}'", printable(last)));
-      if (name != last) check_call_of(value, name);
+      if (name != last) check_call_of(value, name, api_);
       api::FixedArgument fixed{name == last ? "*/" + name : name};
       if (!value.value().is_null()) fixed.shape = values.read_value(value);
       // The more exact patterns come first.
@@ -214,14 +204,16 @@ class ApiReader {
 
   void read_pages(const Place& place) {
     constexpr const char* kForm = R"(false, or {"argument": "after", "next": "/last_id"})";
-    for (const auto& [name, how] : Fields(place, R"(an object such as {"listItems": false})").all()) {
-      for (api::Call* const call : calls_named(how, name)) {
+    for (const auto& [name, how] :
+         Fields(place, R"(an object such as {"listItems": false})").all()) {
+      for (api::Call* const call : calls_named(how, name, api_)) {
         call->has_pages = how.value() != Json(false);
         if (!call->has_pages) continue;
         Fields fields(how, kForm);
         if (const auto argument = fields.need("argument", "the argument that takes the cursor")) {
           const std::string text = argument->text("its name").value_or("");
-          call->cursor = text.starts_with('/') ? parts_.pointer(*argument) : api::pointer_step(text);
+          call->cursor =
+              text.starts_with('/') ? parts_.pointer(*argument) : api::pointer_step(text);
         }
         if (const auto next = fields.need("next", "the field of the answer that has the cursor"))
           call->next_cursor = parts_.pointer(*next);
@@ -264,71 +256,13 @@ class ApiReader {
           std::pair("data", &api_.noise.data)}) {
       for (const Place& item : one_or_more(fields.find(name))) {
         list->push_back(item.text(R"(a field such as "getItem /item/age")").value_or("/"));
-        check_call_of(item, list->back());
+        check_call_of(item, list->back(), api_);
       }
     }
     if (const auto settle = fields.find("settle")) {
       api_.settle = std::max(api_.settle, settle->whole(1, 3'600).value_or(1) * kSecond);
       api_.knows_lifetimes = true;
     }
-  }
-
-  void check_call_of(const Place& place, const std::string& field) {
-    const std::string rest = field.substr(std::min(field.find_first_of(" /"), field.size()));
-    if (rest.starts_with(' ') && rest.substr(1) != "status" && rest.find_first_of("/*") != 1)
-      place.refuse(R"(a field begins with '/', as in "getItem /item/age")");
-    if (!field.starts_with('/') && !field.starts_with('*'))
-      calls_named(place, field.substr(0, field.find(' ')));
-  }
-
-  std::vector<api::Call*> calls_named(const Place& place, const std::string& pattern) {
-    std::vector<api::Call*> found;
-    std::vector<std::string> names;
-    const auto fits = [&](const std::string& text) { return api::fits_pattern(pattern, text); };
-    for (api::Call& call : api_.calls) {
-      if (is_named(call, pattern)) found.push_back(&call);
-      names.push_back(call.name);
-    }
-    if (!found.empty() || std::ranges::any_of(api_.unusable, fits, &api::UnusableCall::name) ||
-        (api_.login && is_named(api_.login->call, pattern)))
-      return found;
-    const std::string meant = closest_name(pattern, names);
-    place.refuse(fmt::format("there is no call '{}'; {}", printable(pattern),
-                             meant.empty() ? "a path or a field begins with '/'"
-                                           : fmt::format("did you mean '{}'?", meant)));
-    return found;
-  }
-
-  void admit_streams(const Place& read) {
-    std::erase_if(api_.unusable, [&](const api::UnusableCall& one) {
-      if (!one.as_a_read || !is_named(*one.as_a_read, api::bare_text(read.value()))) return false;
-      api_.calls.push_back(*one.as_a_read);
-      return true;
-    });
-  }
-
-  void read_selections(Fields& fields) {
-    const auto selected = [&](const char* name) {
-      std::set<api::Call*> all;
-      for (const Place& item : one_or_more(fields.find(name))) {
-        for (api::Call* const call : calls_named(item, item.text("a call").value_or("*")))
-          all.insert(call);
-      }
-      return all;
-    };
-    for (const Place& item : one_or_more(fields.find("reads"))) admit_streams(item);
-    for (api::Call* const call : selected("reads")) call->is_read = true;
-    for (api::Call* const call : selected("writes")) call->is_read = false;
-    for (api::Call* const call : selected("waits")) call->may_wait = true;
-    for (api::Call* const call : selected("not_linearizable")) call->is_linearizable = false;
-    const std::set<api::Call*> only = selected("only");
-    const std::set<api::Call*> left_out = selected("leave_out");
-    std::vector<api::Call> kept;
-    for (api::Call& call : api_.calls) {
-      if ((!fields.find("only") || only.contains(&call)) && !left_out.contains(&call))
-        kept.push_back(std::move(call));
-    }
-    api_.calls = std::move(kept);
   }
 
   void find_port() {

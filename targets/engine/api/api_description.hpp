@@ -17,8 +17,8 @@ struct ApiDescription : api::TestedApi {
   std::shared_ptr<const api::ProtoFiles> proto;  // It is null unless the calls use gRPC.
   Command client;                                // It is empty unless a program sends the calls.
   bool has_tls = false;
-  api::TlsFiles tls_files;  // of the target
-  bool may_find_login = true;  // The user has said nothing about credentials.
+  api::TlsFiles tls_files;            // of the target
+  bool may_find_login = true;         // The user has said nothing about credentials.
   Question leader;                    // Unless it is empty, it replaces that of the target.
   Settable<Duration> timeout;         // The target's `timeouts.answer`, or 0.
   std::vector<std::string> settings;  // The calls need these, such as "acls=on".

@@ -55,8 +55,8 @@ std::optional<api::Call> read_login_call(const Place& place, ApiDescription& api
     return found;
   }
   if (const std::size_t blank = name.find(" /"); blank != std::string::npos && !api.proto) {
-    return api::Call{"(login)", api.add({}), false,
-                     {name.substr(0, blank), name.substr(blank + 1), {}, ""}};
+    return api::Call{
+        "(login)", api.add({}), false, {name.substr(0, blank), name.substr(blank + 1), {}, ""}};
   }
   const std::string meant = closest_name(name, names);
   place.refuse(fmt::format("there is no call '{}'{}", printable(name),
@@ -82,7 +82,8 @@ void read_taken(const Place& place, const DescriptionParts& parts, api::Login& l
 
 void read_expired(const Place& place, const ApiDescription& api, api::Login& login) {
   login.expired.clear();
-  for (const Place& item : place.value().is_array() ? place.items("statuses") : std::vector{place}) {
+  for (const Place& item :
+       place.value().is_array() ? place.items("statuses") : std::vector{place}) {
     const std::string status = api::bare_text(item.value());
     // The call is sent again, so the status must rule out an effect.
     const bool is_of_http = status.size() == 3 && status >= "400" && status <= "499";
@@ -142,7 +143,8 @@ int likeness_to_login(const api::Api& api, const api::Call& call) {
 
 void check_secrets(const Place& place, const DescriptionParts& parts) {
   const Json& value = place.value();
-  for (std::size_t i = 0; value.is_array() && i < value.size(); ++i) check_secrets(place.at(i), parts);
+  for (std::size_t i = 0; value.is_array() && i < value.size(); ++i)
+    check_secrets(place.at(i), parts);
   for (auto one = value.begin(); value.is_object() && one != value.end(); ++one)
     check_secrets(place.at(one.key()), parts);
   if (!value.is_string()) return;

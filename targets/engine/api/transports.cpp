@@ -28,7 +28,10 @@ bool is_sent_to_other_node(const HttpAnswer& answer, const std::string& target) 
 class HttpTransport final : public api::Transport {
  public:
   HttpTransport(const ApiDescription& api, Environment& environment, NodeId node)
-      : api_(api), clock_(environment.clock()), requests_(environment, api.tls_files), node_(node) {}
+      : api_(api),
+        clock_(environment.clock()),
+        requests_(environment, api.tls_files),
+        node_(node) {}
 
   void set_headers(api::Headers headers) override { headers_ = std::move(headers); }
 

@@ -39,8 +39,8 @@ Task<Result<std::string>> ask_by_http(Asked asked, const Url& url, NodeId node) 
   const std::string fault = fault_in(answer);
   Result<std::string> result(boost::system::in_place_value, std::move(answer.body));
   if (!fault.empty()) {
-    result = Error{
-        fmt::format("{}://{}:{}{}: {}", url.has_tls ? "https" : "http", launching.address(node), url.port, request.path, fault)};
+    result = Error{fmt::format("{}://{}:{}{}: {}", url.has_tls ? "https" : "http",
+                               launching.address(node), url.port, request.path, fault)};
   }
   co_return result;
 }

@@ -91,8 +91,9 @@ const Names& names_of_nodes() {
 }
 
 const Names& names_of_clients() {
-  static const Names names{"target", "cache", "node",  "index",  "address", "addresses", "peers",
-                           "nodes",  "count", "first", "number", "role",    "list",      "version", "secret"};
+  static const Names names{"target",    "cache", "node",  "index",   "address",
+                           "addresses", "peers", "nodes", "count",   "first",
+                           "number",    "role",  "list",  "version", "secret"};
   return names;
 }
 

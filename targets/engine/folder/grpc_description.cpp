@@ -60,13 +60,16 @@ void GrpcService::read_method(const Place& place, HttpCall& call) const {
     std::string full = method.route.path;
     std::ranges::replace(full, '/', '.');
     if (name->size() < method.name.size() || !full.ends_with("." + *name)) continue;
-    if (method.returns_stream) return place.refuse("it cannot be called, since it returns a stream");
+    if (method.returns_stream)
+      return place.refuse("it cannot be called, since it returns a stream");
     call.url = {port_, Template(method.route.path), has_tls_};
     call.grpc = proto_.files;
     return;
   }
   for (const api::UnusableCall& method : proto_.api.unusable) {
-    if (method.name == *name) return place.refuse("it cannot be called, since " + method.why.substr(0, method.why.find(';')));
+    if (method.name == *name)
+      return place.refuse("it cannot be called, since " +
+                          method.why.substr(0, method.why.find(';')));
   }
   place.refuse(fmt::format("there is no such method; there are: {}", fmt::join(names, ", ")));
 }

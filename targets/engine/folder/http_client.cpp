@@ -132,10 +132,9 @@ class HttpClient final : public Client {
   }
 
   api::GrpcConnection& grpc_connection_to(const NodePort& server, const HttpCall& call) {
-    const auto entry =
-        grpc_connections_.try_emplace(server, launching_, server.node, server.port, call.grpc,
-                                      api::BytesAs::text, options_.connect_timeout,
- server.has_tls ? api::Tls(options_.tls) : std::nullopt);
+    const auto entry = grpc_connections_.try_emplace(
+        server, launching_, server.node, server.port, call.grpc, api::BytesAs::text,
+        options_.connect_timeout, server.has_tls ? api::Tls(options_.tls) : std::nullopt);
     return entry.first->second;
   }
 

@@ -19,7 +19,8 @@ int nodes_before_secrets(Asked asked);
 
 // Starts the nodes from `first` up to `end`. With 'bootstrap', each one waits until those before it
 // are ready.
-Task<Result<void>> launch_nodes(const FolderOptions& options, Asked asked, NodeId first, NodeId end);
+Task<Result<void>> launch_nodes(const FolderOptions& options, Asked asked, NodeId first,
+                                NodeId end);
 
 // Waits until the nodes listen, and runs the 'setup' of each role and then that of the target. It
 // starts the remaining nodes once it has all secrets. A command that fails is tried again until the

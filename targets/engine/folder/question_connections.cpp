@@ -16,8 +16,8 @@ Task<HttpAnswer> QuestionConnections::ask_once(NodePort server, HttpRequest requ
   co_return answer;
 }
 
-Task<HttpAnswer> QuestionConnections::ask_again(NodePort server,
-                                                HttpRequest request, Duration timeout) {
+Task<HttpAnswer> QuestionConnections::ask_again(NodePort server, HttpRequest request,
+                                                Duration timeout) {
   using Kind = HttpAnswer::Kind;
   constexpr HttpTimeouts kOfProbe{250 * kMillisecond, 250 * kMillisecond};
   const HttpTimeouts timeouts{timeout, timeout};

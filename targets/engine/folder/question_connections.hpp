@@ -23,8 +23,7 @@ class QuestionConnections {
   Task<HttpAnswer> ask_once(NodePort server, HttpRequest request, Duration timeout);
   // Asks on the idle connection if there is one, and leaves one open. The request may be sent
   // twice.
-  Task<HttpAnswer> ask_again(NodePort server, HttpRequest request,
-                             Duration timeout);
+  Task<HttpAnswer> ask_again(NodePort server, HttpRequest request, Duration timeout);
 
  private:
   struct Port {

@@ -1,4 +1,5 @@
-// Reads the fields of a description that say how clients get in: 'setup' with its secrets, and 'tls'.
+// Reads the fields of a description that say how clients get in: 'setup' with its secrets, and
+// 'tls'.
 #include <fmt/format.h>
 
 #include "targets/engine/folder/description_parts.hpp"
@@ -6,7 +7,8 @@
 namespace faultline::folder {
 namespace {
 
-constexpr const char* kStepForm = R"(a command, or {"run": [...], "take": {"token": "/root_token"}})";
+constexpr const char* kStepForm =
+    R"(a command, or {"run": [...], "take": {"token": "/root_token"}})";
 
 SetupStep read_setup_step(const Place& place, const DescriptionParts& parts) {
   if (!place.value().is_object()) return {parts.command(place, names_of_nodes())};
@@ -63,7 +65,8 @@ std::vector<SetupStep> read_setup(const Place& place, const DescriptionParts& pa
 api::TlsFiles read_tls(const Place& place, const DescriptionParts& parts) {
   api::TlsFiles files;
   if (place.value().is_boolean()) return files;
-  Fields fields(place, R"(true, or {"ca": "ca.pem", "certificate": "client.pem", "key": "key.pem"})");
+  Fields fields(place,
+                R"(true, or {"ca": "ca.pem", "certificate": "client.pem", "key": "key.pem"})");
   const auto source = [&](const char* name) -> std::string {
     constexpr std::string_view kFolder = "{target}/";
     const auto found = fields.find(name);

@@ -20,7 +20,8 @@ struct Sent {
 using Service = std::function<Reply(Sent)>;
 
 struct ServingTransport final : Transport {
-  ServingTransport(const Service& its_service, NodeId its_node) : service(its_service), node(its_node) {}
+  ServingTransport(const Service& its_service, NodeId its_node)
+      : service(its_service), node(its_node) {}
   void set_headers(Headers given) override { headers = std::move(given); }
   Task<Reply> send(const Call& call, const Json& arguments, Duration /*timeout*/) override {
     Sent sent{node, call.name, arguments, {}};
@@ -49,8 +50,9 @@ class ApiConnections : public testing::Test {
   Reply read(NodeId node = 0, const char* call = "list", const Json& arguments = Json::object()) {
     Reply reply;
     asio::io_context loop;
-    asio::co_spawn(loop, connections->read_to_end(node, *api->find(call), arguments, kSecond),
-                   [&reply](const std::exception_ptr& /*thrown*/, Reply one) { reply = std::move(one); });
+    asio::co_spawn(
+        loop, connections->read_to_end(node, *api->find(call), arguments, kSecond),
+        [&reply](const std::exception_ptr& /*thrown*/, Reply one) { reply = std::move(one); });
     loop.run();
     return reply;
   }
@@ -59,12 +61,15 @@ class ApiConnections : public testing::Test {
   void serve_sessions(const std::function<std::string(Sent)>& token_of) {
     service = [this, token_of](const Sent& sent) -> Reply {
       if (sent.call != "login") {
-        if (sessions[sent.node] != token_of(sent) || sent.call == "admin") return {Reply::Kind::refused, "401"};
+        if (sessions[sent.node] != token_of(sent) || sent.call == "admin")
+          return {Reply::Kind::refused, "401"};
         return done({{"token", sessions[sent.node]}});
       }
       if (sent.arguments.at("password") != password) return {Reply::Kind::refused, "401", "no"};
       const std::string token = sessions[sent.node] = "a-long-session-" + std::to_string(++logins);
-      return done({{"token_type", "bearer"}, {"user", "somebody-with-a-longer-name"}, {"access_token", token}},
+      return done({{"token_type", "bearer"},
+                   {"user", "somebody-with-a-longer-name"},
+                   {"access_token", token}},
                   {{"set-cookie", "sid=" + token + "; Path=/"}, {"x-token", token}});
     };
   }
@@ -133,8 +138,10 @@ TEST_F(ApiConnections, ATokenGoesWhereItsSchemeOrTheUserSays) {
     serve_sessions(token_of);
     return read().status == "200";
   };
-  EXPECT_TRUE(works("{type: apiKey, in: header, name: Key}", "{}", [](Sent sent) { return sent.headers["Key"]; }));
-  EXPECT_TRUE(works("{type: apiKey, in: query, name: k}", "{}", [](Sent sent) { return sent.arguments.value("k", ""); }));
+  EXPECT_TRUE(works("{type: apiKey, in: header, name: Key}", "{}",
+                    [](Sent sent) { return sent.headers["Key"]; }));
+  EXPECT_TRUE(works("{type: apiKey, in: query, name: k}", "{}",
+                    [](Sent sent) { return sent.arguments.value("k", ""); }));
   EXPECT_TRUE(works("{type: apiKey, in: cookie, name: sid}", "{}",
                     [](Sent sent) { return sent.headers["Cookie"].substr(4); }));
   EXPECT_TRUE(works("{type: oauth2}", R"({"headers": {"Own": "t {secret:t}"},
@@ -178,9 +185,12 @@ TEST_F(ApiConnections, ReadsAllPagesAndLeavesOutTheirCursors) {
   EXPECT_EQ(items_with("page_token", in_field("nextPageToken")), all);
   EXPECT_EQ(items_with("offset", in_field("next_offset")), all);
   EXPECT_EQ(items_with("p", in_field("next", "http://elsewhere/items?a=%26&p=")), all);
-  EXPECT_EQ(items_with("after", in_field("last"), R"({"pages": {"list": {"argument": "after", "next": "/last"}}})"), all);
+  EXPECT_EQ(items_with("after", in_field("last"),
+                       R"({"pages": {"list": {"argument": "after", "next": "/last"}}})"),
+            all);
   const Next in_header = [](Reply& reply, int page) {
-    reply.headers = {{"link", R"(</items?p=0>; rel="prev", </items?p=)" + std::to_string(page) + R"(>; rel="next")"}};
+    reply.headers = {{"link", R"(</items?p=0>; rel="prev", </items?p=)" + std::to_string(page) +
+                                  R"(>; rel="next")"}};
   };
   EXPECT_EQ(items_with("p", in_header), all);
   EXPECT_EQ(items_with("p", in_header, R"({"pages": {"list": false}})"), R"({"items":[0,1]})");
@@ -189,12 +199,15 @@ TEST_F(ApiConnections, ReadsAllPagesAndLeavesOutTheirCursors) {
 TEST_F(ApiConnections, AListingEndsAtItsLimitOrWhereItsCursorFails) {
   describe(kWithPages);
   int count = 0;
-  service = [&count](const Sent& /*sent*/) { return done({{"items", {++count}}, {"cursor", std::to_string(count)}}); };
+  service = [&count](const Sent& /*sent*/) {
+    return done({{"items", {++count}}, {"cursor", std::to_string(count)}});
+  };
   EXPECT_EQ(read().body["items"].size(), 100);
   service = [](const Sent& /*sent*/) { return done({{"items", {1}}, {"cursor", "same"}}); };
   EXPECT_EQ(read().body.dump(), R"({"items":[1]})");
   service = [](const Sent& sent) {
-    return sent.arguments.empty() ? done({{"items", {1}}, {"cursor", "a"}}) : Reply{Reply::Kind::unserved, "refused"};
+    return sent.arguments.empty() ? done({{"items", {1}}, {"cursor", "a"}})
+                                  : Reply{Reply::Kind::unserved, "refused"};
   };
   EXPECT_FALSE(read().is_answer());
 }

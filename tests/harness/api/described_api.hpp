@@ -10,7 +10,8 @@ namespace faultline::api {
 
 // `yaml` is an OpenAPI file without its version, and `more` has further fields of the long form.
 // Throws the mistakes of the description.
-inline std::shared_ptr<const TestedApi> described(const std::string& yaml, const char* more = "{}") {
+inline std::shared_ptr<const TestedApi> described(const std::string& yaml,
+                                                  const char* more = "{}") {
   const ScratchDirectory scratch;
   spill(scratch / "api.yaml", "openapi: 3.0.3\n" + yaml);
   Json api = Json::parse(more);

@@ -40,10 +40,12 @@ std::map<std::string, int> percent_accepted(const std::shared_ptr<const TestedAp
     Op end = is_done ? completion(op, OpType::ok) : completion(op, OpType::fail, kRefusedCall);
     end.value = answered.value();
     mix.see(end);
-    if (i >= kCalls / 2) tries[call.name] = {tries[call.name].sent + 1, tries[call.name].accepted + (is_done ? 1 : 0)};
+    if (i >= kCalls / 2)
+      tries[call.name] = {tries[call.name].sent + 1, tries[call.name].accepted + (is_done ? 1 : 0)};
   }
   std::map<std::string, int> percent;
-  for (const auto& [name, one] : tries) percent[name] = static_cast<int>(100 * one.accepted / one.sent);
+  for (const auto& [name, one] : tries)
+    percent[name] = static_cast<int>(100 * one.accepted / one.sent);
   return percent;
 }
 
@@ -87,14 +89,16 @@ TEST(ApiLearning, TakesIdsFromALocation) {
   /other: {post: {operationId: other}}
   /jobs/{ref}: {get: {operationId: get}})");
   TwoKinds service{[](const std::string& made) {
-    return Reply{Reply::Kind::done, "202", {{"state", "queued"}}, {}, {{"location", "/jobs/" + made + "/"}}};
+    return Reply{
+        Reply::Kind::done, "202", {{"state", "queued"}}, {}, {{"location", "/jobs/" + made + "/"}}};
   }};
   EXPECT_GT(percent_accepted(api, service)["get"], 70);
 }
 
 TEST(ApiLearning, ALinkOrASchemaIsFollowedAtOnce) {
   const auto first_id = [](const std::string& responses) {
-    const auto api = described("paths:\n  /a: {post: {operationId: add, responses: {200: " + responses + R"(}}}
+    const auto api =
+        described("paths:\n  /a: {post: {operationId: add, responses: {200: " + responses + R"(}}}
   /b: {get: {operationId: get, parameters: [{name: source_note_id, in: query, required: true}]}}
 Note: {type: object})");
     Memory memory;
@@ -105,7 +109,8 @@ Note: {type: object})");
       Rng rng(seed);
       ++counts[draw_arguments(*api, *api->find("get"), memory, rng, Optionals::none).front()];
     }
-    const auto most = std::ranges::max_element(counts, {}, [](const auto& one) { return one.second; });
+    const auto most =
+        std::ranges::max_element(counts, {}, [](const auto& one) { return one.second; });
     return most->second > 70 ? most->first : Json();
   };
   EXPECT_EQ(first_id("{}"), nullptr);
@@ -123,7 +128,8 @@ TEST(ApiLearning, IfMatchGetsTheTagOfItsThing) {
     put: {operationId: put, parameters: [{name: If-Match, in: header}]})");
   int count = 0;
   const Service service = [&count](const std::string& call, const Json& arguments) {
-    const std::string id = call == "add" ? "doc-" + std::to_string(++count) : arguments.value("id", "");
+    const std::string id =
+        call == "add" ? "doc-" + std::to_string(++count) : arguments.value("id", "");
     if (!id.starts_with("doc-")) return refusal();
     if (call == "put" && arguments.value("If-Match", "") != '"' + id + '"') return refusal("412");
     return Reply{Reply::Kind::done, "200", {{"id", id}}, {}, {{"etag", '"' + id + '"'}}};
@@ -132,7 +138,8 @@ TEST(ApiLearning, IfMatchGetsTheTagOfItsThing) {
 }
 
 TEST(ApiLearning, FindsOutWhatADescriptionLeavesUnsaid) {
-  const auto api = described(R"(paths: {/a: {get: {operationId: get}, post: {operationId: add, requestBody: {
+  const auto api =
+      described(R"(paths: {/a: {get: {operationId: get}, post: {operationId: add, requestBody: {
   content: {application/json: {schema: {required: [code], properties: {
     code: {type: string}, amount: {type: integer}, unit: {type: string, description: 'As in "kg".'},
     spoiler: {type: string}, a: {type: string}, b: {type: string}}}}}}}}})");
@@ -149,16 +156,20 @@ TEST(ApiLearning, FindsOutWhatADescriptionLeavesUnsaid) {
 
 TEST(ApiLearning, ALifetimeIsSpeltInOtherWaysOrLeftOut) {
   const auto accepted_with = [](const std::string& schema, const Json& wanted) {
-    const auto api = described(R"(paths: {/a: {get: {operationId: get}, put: {operationId: put, parameters:
-      [{name: ttl, in: query, schema: )" + schema + "}]}}}");
+    const auto api =
+        described(R"(paths: {/a: {get: {operationId: get}, put: {operationId: put, parameters:
+      [{name: ttl, in: query, schema: )" +
+                  schema + "}]}}}");
     const int percent = percent_accepted(api, [&](const std::string& call, const Json& arguments) {
       return call == "get" || arguments.value("ttl", Json()) == wanted ? done() : refusal("400");
     })["put"];
     const Json sent = wanted.is_null() ? Json::object() : Json{{"ttl", wanted}};
     return std::pair(percent, may_expire(*api, *api->find("put"), sent));
   };
-  EXPECT_EQ(accepted_with("{type: string, format: duration, example: 48h}", "48h"), std::pair(100, false));
-  EXPECT_EQ(accepted_with("{type: string, format: duration, example: 5s}", "1h"), std::pair(100, false));
+  EXPECT_EQ(accepted_with("{type: string, format: duration, example: 48h}", "48h"),
+            std::pair(100, false));
+  EXPECT_EQ(accepted_with("{type: string, format: duration, example: 5s}", "1h"),
+            std::pair(100, false));
   EXPECT_EQ(accepted_with("{type: integer}", 10'000'000), std::pair(100, false));
   EXPECT_EQ(accepted_with("{type: integer, example: 600}", 600), std::pair(100, true));
   EXPECT_EQ(accepted_with("{type: integer, example: 4}", 4).first, 0);
@@ -209,7 +220,8 @@ TEST(ApiPatterns, GivesFourTextsThatMatch) {
                 testing::AllOf(testing::SizeIs(4), testing::Each(testing::MatchesRegex(expected))))
         << pattern;
   }
-  EXPECT_THAT(texts_matching("^[a-z]+$", 20, 21, {}), testing::Each(testing::SizeIs(testing::Ge(20))));
+  EXPECT_THAT(texts_matching("^[a-z]+$", 20, 21, {}),
+              testing::Each(testing::SizeIs(testing::Ge(20))));
   EXPECT_EQ(texts_matching("a", 0, 9, {"x", "aaa"}).at(0), "aaa");
 }
 
@@ -223,8 +235,10 @@ TEST(ApiPatterns, NoPatternTakesLongOrThrows) {
   Rng rng(1);
   for (int i = 0; i < 2'000; ++i) {
     std::string pattern;
-    for (std::int64_t left = rng.between(1, 14); left > 0; --left) pattern += parts[rng.below(parts.size())];
-    EXPECT_THAT(texts_matching(pattern, 2, 9, {}), testing::Each(testing::SizeIs(testing::AllOf(testing::Ge(2), testing::Le(9)))));
+    for (std::int64_t left = rng.between(1, 14); left > 0; --left)
+      pattern += parts[rng.below(parts.size())];
+    EXPECT_THAT(texts_matching(pattern, 2, 9, {}),
+                testing::Each(testing::SizeIs(testing::AllOf(testing::Ge(2), testing::Le(9)))));
   }
 }
 

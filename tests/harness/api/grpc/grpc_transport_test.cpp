@@ -172,8 +172,9 @@ TEST_F(Grpc, AStreamIsAListOnceItHasEnded) {
   EXPECT_EQ(answer_with(success(5, "")), "OK");
   EXPECT_EQ(reply.body.dump(), "[]");
   EXPECT_EQ(answer_with(success(7, two.substr(0, 13))), "malformed-answer");
-  EXPECT_EQ(answer_with(frame(kHeaders, 4, 9, header(":status", "200")) + frame(kData, 0, 9, two), true),
-            "connection-lost");
+  EXPECT_EQ(
+      answer_with(frame(kHeaders, 4, 9, header(":status", "200")) + frame(kData, 0, 9, two), true),
+      "connection-lost");
 }
 
 TEST_F(Grpc, BadArgumentsAreNotSent) {

@@ -131,11 +131,13 @@ TEST_F(OpenapiReader, NamesDoNotDependOnOrderOrNotation) {
 TEST_F(OpenapiReader, FollowsStylesAndEncodings) {
   const auto sent = [this](const std::string& operation, const char* arguments) {
     calls("openapi: 3\npaths: {'/m/{c}': {put: " + operation + "}}");
-    const EncodedRequest request = encode_request("", api_.calls.at(0).route, Json::parse(arguments));
+    const EncodedRequest request =
+        encode_request("", api_.calls.at(0).route, Json::parse(arguments));
     return request.body.empty() ? request.target : request.body;
   };
   const auto in_path = [&](const std::string& style, const char* value) {
-    return sent("{parameters: [{name: c, in: path, " + style + "}]}", (R"({"c":)" + std::string(value) + "}").c_str());
+    return sent("{parameters: [{name: c, in: path, " + style + "}]}",
+                (R"({"c":)" + std::string(value) + "}").c_str());
   };
   EXPECT_EQ(in_path("style: matrix", "[3,4]"), "/m/;c=3,4");
   EXPECT_EQ(in_path("style: matrix, explode: true", "[3,4]"), "/m/;c=3;c=4");
@@ -165,7 +167,8 @@ Dog: {allOf: [$ref: '#/Pet']})";
 
 TEST_F(OpenapiReader, ReadsALargeYamlFile) {
   std::string schemas;
-  for (int i = 0; i < 100'000; ++i) schemas += fmt::format("\nS{}: {{type: string, title: text}}", i);
+  for (int i = 0; i < 100'000; ++i)
+    schemas += fmt::format("\nS{}: {{type: string, title: text}}", i);
   EXPECT_EQ(shape("{type: boolean}" + schemas), "bool");
 }
 
