@@ -131,8 +131,7 @@ class AnswerCheck final : public Checker {
       set_unknown(report, DoubtKind::too_little_tested,
                   "no compared read has shown the effect of a write, so no data were compared; the "
                   "calls may lack 'headers', 'arguments' or 'failure' in the target's 'api', or "
-                  "nothing was "
-                  "left to read");
+                  "nothing was left to read");
     }
     return report;
   }
@@ -170,7 +169,7 @@ std::map<std::string, CallCount> count_calls(const History& history) {
     } else {
       const std::string answer =
           done->answer.is_null() ? "" : " " + std::string(trimmed(bare_text(done->answer)));
-      count.last_error = excerpt_from(done->status + answer);
+      count.last_error = count.errors[done->status] = excerpt_from(done->status + answer);
     }
   }
   return counts;

@@ -16,6 +16,7 @@ namespace faultline::api {
 struct CallCount {
   std::int64_t sent = 0;
   std::int64_t succeeded = 0;
+  std::map<std::string, std::string> errors;  // by their status, the latest of each
   std::string last_error;  // with the status and the beginning of the answer
 };
 std::map<std::string, CallCount> count_calls(const History& history);

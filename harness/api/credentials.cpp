@@ -123,7 +123,7 @@ Credentials::Signed Credentials::sign(NodeId node, const Call& call, const Json&
       result.arguments[scheme.name] = token;
     if (scheme.in == In::cookie) session.cookies.emplace(scheme.name, token);
     if (scheme.in == In::header) {
-      const std::string sent = scheme.prefix == "Basic " ? base64_encode(token) : token;
+      const std::string sent = scheme.prefix.starts_with("Basic") ? base64_encode(token) : token;
       if (sent != token) cluster_secrets().others.emplace(sent, "basic");
       result.headers.emplace_back(scheme.name, scheme.prefix + sent);
     }

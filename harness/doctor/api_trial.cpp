@@ -304,9 +304,10 @@ class ApiTrial {
       for (const api::Anomaly* const one : anomalies) fields.push_back(printable(one->field()));
       const std::string remedy =
           fmt::format(R"({} {}add "{}" to "{}")",
-                      has_written ? R"(this may be a bug. If the nodes only need longer to )"
-                                    R"(agree, raise "settle"; if the field is not data,)"
-                                  : "no call had written yet, so",
+                      key.second == "waits" ? "this may be a bug. If the call blocks by design,"
+                      : has_written ? R"(this may be a bug. If the nodes only need longer to )"
+                                      R"(agree, raise "settle"; if the field is not data,)"
+                                    : "no call had written yet, so",
                       anomalies.front()->path == "status" && !has_written
                           ? R"(list a follower's status in "fail", or )"
                           : "",

@@ -21,16 +21,22 @@ std::string in_lines(const std::vector<std::string>& items) {
   return text;
 }
 
-// Returns an empty text unless most calls were turned away for their credentials.
+bool is_turned_away(const api::CallCount& count) {
+  const auto statuses = {
+      "401", "403", "UNAUTHENTICATED", "PERMISSION_DENIED", api::kLoginRefused, "login-failed"};
+  return count.succeeded == 0 &&
+         std::ranges::any_of(statuses, [&](const char* one) { return count.errors.contains(one); });
+}
+
+// Returns an empty text unless the credentials are the likely reason why little has succeeded.
 std::string remedy_for_credentials(const api::TestedApi& api,
-                                   const std::map<std::string, api::CallCount>& counts) {
-  const auto is_turned_away = [](const auto& one) {
-    const std::string& error = one.second.last_error;
-    return one.second.succeeded == 0 &&
-           (error.starts_with("401") || error.starts_with("403") || error.starts_with("login-") ||
-            error.starts_with("UNAUTHENTICATED") || error.starts_with("PERMISSION_DENIED"));
-  };
-  if (2 * std::ranges::count_if(counts, is_turned_away) < std::ssize(counts)) return "";
+                                   const std::map<std::string, api::CallCount>& counts,
+                                   bool has_written) {
+  const auto turned_away =
+      std::ranges::count_if(counts, [](const auto& one) { return is_turned_away(one.second); });
+  if (turned_away == 0 || (has_written && 2 * turned_away < std::ssize(counts))) return "";
+  if (!api.login && (!api.token.empty() || !api.headers.empty()))
+    return R"(the nodes refuse what is in "token" or "headers"; a secret without a pointer is all that its command prints)";
   if (!api.login) return R"(the calls need credentials; add "login", "token" or "headers")";
   return fmt::format(R"(the login does not work; give it an account, and say where its token is: )"
                      R"("login": {{"call": "{}", "with": ..., "take": {{"token": "/..."}}}})",
@@ -54,7 +60,7 @@ std::vector<local::Finding> rows_of_calls(const api::TestedApi& api, const Histo
     failed.push_back(fmt::format("{} never succeeded; the last answer was {}", call.name,
                                  count.sent > 0 ? count.last_error : "none"));
   }
-  const std::string of_credentials = remedy_for_credentials(api, counts);
+  const std::string of_credentials = remedy_for_credentials(api, counts, has_written);
   std::vector<local::Finding> rows{
       {"api calls", has_read && has_written && of_credentials.empty(),
        fmt::format("{} of {} succeeded:{}", shares.size() - failed.size(), shares.size(),
@@ -70,6 +76,14 @@ std::vector<local::Finding> rows_of_calls(const api::TestedApi& api, const Histo
          R"(give such a call values in "arguments", or add it to "leave_out". An error such as )"
          R"(500 may also be a bug, since the nodes have been restarted by now)",
          false});
+  }
+  for (const auto& [call, count] : counts) {
+    const auto unsent = count.errors.find("bad-arguments");
+    if (unsent == count.errors.end() || count.succeeded == 0) continue;
+    rows.push_back(
+        {kApiArgumentsStep, false,
+         fmt::format("some calls of {} were not sent: {}", printable(call), unsent->second),
+         R"(a value in "arguments" must fit its field, and bytes are in Base64)", false});
   }
   if (api.login && !api.login->is_stated) {
     rows.push_back({"api login", true,

@@ -78,7 +78,7 @@ class Logins(ScratchTarget):
 
     def test_sessions_that_expire_or_are_lost_raise_no_alarm_and_the_run_repeats(self):
         self.play()
-        self.play("--walk 3 --seed 2")
+        self.play("--walk 3 --seed 2 --nemesis kill")
         self.assertIn("byte for byte", self.run_program("replay --from-schedule").stdout)
 
     def test_a_loss_on_a_later_page_is_found(self):
@@ -125,6 +125,13 @@ class Logins(ScratchTarget):
         said = self.run_program("doctor --target ./kv", 2).stdout
         self.assertIn("the last answer was login-refused 401", said)
         self.assertIn("the login does not work", said)
+
+    def test_doctor_says_that_a_given_token_is_refused(self):
+        del self.target["api"]["login"]
+        self.target["api"]["token"] = "{secret:key}"
+        self.write("kv/target.json", json.dumps(self.target))
+        said = self.run_program("doctor --target ./kv", 2).stdout
+        self.assertIn('the nodes refuse what is in "token"', said)
 
 
 if __name__ == "__main__":

@@ -124,7 +124,8 @@ class ArgumentDrawer {
 
   std::string text_for(const Shape& shape, const Slot& slot, std::int64_t number) const {
     if (!form_of(slot).empty()) return in_form(form_of(slot), pool_text(shape, number));
-    if (shape.format.empty() && as_words(slot.name).ends_with(" email "))
+    const std::vector<std::string> words = words_in(slot.name);
+    if (shape.format.empty() && !words.empty() && words.back() == "email")
       return pool_text({.format = "email"}, number);
     if (payloads_ == Payloads::small || number != kPoolSize || !is_payload(slot) ||
         !shape.pattern.empty())

@@ -167,7 +167,7 @@ class CandidateFinder {
   // `source_account_id` takes the id of an Account.
   bool names_type(const std::string& type) const {
     const std::vector<std::string> words = words_in(type);
-    return !words.empty() && slot_words_.ends_with(" " + words.front() + " id ");
+    return !words.empty() && slot_words_.ends_with(as_words(words.front() + "_id"));
   }
   bool is_id_argument() const { return call_.route.method.empty() && ends_like_id(slot_.name); }
   bool is_last_in_path() const { return call_.route.path.rfind('{') == place_in_path_; }

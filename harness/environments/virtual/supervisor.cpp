@@ -376,6 +376,7 @@ std::string Supervisor::name_of(const Process& process) {
   std::string name;
   std::getline(std::ifstream(fmt::format("/proc/{}/comm", process.number)), name);
   if (name == "exe") name = "faultline";  // it starts itself as /proc/self/exe
+  if (name.empty()) name = "a process";   // It has ended.
   const NodeId node = process.host->node;
   return fmt::format("{} on {}", printable(name),
                      node == kClients ? "the clients' host" : node_name(node));

@@ -74,7 +74,8 @@ class HttpTransport final : public api::Transport {
     } else {
       reply.status = answer.kind == HttpAnswer::Kind::lost ? "connection-lost" : kTimeout.name();
     }
-    if (answer.reason.starts_with("TLS")) reply.body = answer.reason;
+    // A mistake in the certificates shows only here.
+    if (api_.has_tls && !answer.reason.empty()) reply.body = answer.reason;
     co_return reply;
   }
 

@@ -145,7 +145,8 @@ TEST_F(ApiConnections, ATokenGoesWhereItsSchemeOrTheUserSays) {
   EXPECT_TRUE(works("{type: apiKey, in: cookie, name: sid}", "{}",
                     [](Sent sent) { return sent.headers["Cookie"].substr(4); }));
   EXPECT_TRUE(works("{type: oauth2}", R"({"headers": {"Own": "t {secret:t}"},
-    "login": {"call": "POST /login", "with": {"password": "sesame"}, "take": {"t": {"header": "X-Token"}}}})",
+    "login": {"call": "POST /login", "with": {"password": "sesame"},
+    "take": {"t": {"header": "X-Token"}}}})",
                     [](Sent sent) { return sent.headers["Own"].substr(2); }));
   EXPECT_FALSE(works("{type: oauth2}", R"({"login": false})", bearer_token));
   EXPECT_FALSE(works("{type: oauth2}", R"({"leave_out": "login"})", bearer_token));

@@ -187,7 +187,8 @@ TEST(ApiLearning, TheYearOfACardIsNoReasonToWait) {
 TEST(ApiLearning, ADeclaredValueIsDrawnOnlyAsDeclared) {
   const auto api = folder::built_in_api(R"({"port": 1, "operations": [{"f": "get", "http": "GET /"},
     {"f": "book", "http": "PUT /", "value": {"seat": {"join": ["7-", {"from": 1, "to": 3}]}}},
-    {"f": "rate", "http": "PUT /", "value": {"stars": {"from": 1, "to": 3}, "text": "Dear ${name}"}},
+    {"f": "rate", "http": "PUT /", "value": {"stars": {"from": 1, "to": 3},
+                                            "text": "Dear ${name}"}},
     {"f": "wide", "http": "PUT /", "value": {"stars": {"from": 1, "to": 900}, "seat": "8"}}]})");
   std::set<std::string> sent;
   const Service service = [&sent](const std::string& call, const Json& arguments) {

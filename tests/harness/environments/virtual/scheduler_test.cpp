@@ -71,6 +71,20 @@ TEST_F(SchedulerTest, EachRoundDrawsFromItsOwnStream) {
   EXPECT_EQ(world.chance().next(), world.chance_of_round("order").next());
 }
 
+TEST_F(SchedulerTest, QuietEventsRunAloneUpToTheFirstOtherOne) {
+  std::string order;
+  world.quietly_at(kSecond, [&] { order += 'a'; });
+  world.at(2 * kSecond, [&] { order += 'B'; });
+  world.quietly_at(3 * kSecond, [&] { order += 'c'; });
+  world.run_quiet_due();
+  EXPECT_EQ(order, "");
+  world.advance(3 * kSecond);
+  world.run_quiet_due();
+  EXPECT_EQ(order, "a");
+  pass(0);
+  EXPECT_EQ(order, "aBc");
+}
+
 TEST(ClockFile, AnyUserMayMapItAndNoDescriptorStaysOpen) {
   const ScratchDirectory folder;
   const auto descriptors = [] {
