@@ -75,8 +75,9 @@ inline std::vector<std::string> quoted_in(std::string_view prose) {
   std::vector<std::string> all;
   for (std::size_t open = 0; all.size() < kMaxQuoted;) {
     open = prose.find_first_of("\"`", open);
-    const std::size_t close = open == prose.npos ? open : prose.find(prose[open], open + 1);
-    if (close == prose.npos) break;
+    const std::size_t close =
+        open == std::string_view::npos ? open : prose.find(prose[open], open + 1);
+    if (close == std::string_view::npos) break;
     if (close - open <= kMaxBytes) all.emplace_back(prose.substr(open + 1, close - open - 1));
     open = close + 1;
   }

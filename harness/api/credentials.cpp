@@ -52,7 +52,9 @@ void keep_cookies(const Reply& reply, std::map<std::string, std::string>& cookie
 void note_given_secrets(const TestedApi& api) {
   const auto note = [](const std::string& name, const std::string& text) {
     const std::string lower = lower_ascii(name);
-    const auto is_in_name = [&lower](const char* word) { return lower.find(word) != lower.npos; };
+    const auto is_in_name = [&lower](const char* word) {
+      return lower.find(word) != std::string::npos;
+    };
     const std::string value = text.substr(text.rfind(' ') + 1);  // without "Bearer"
     if (value.size() >= kMinHiddenBytes && text.find("{secret:") == std::string::npos &&
         std::ranges::any_of(std::array{"auth", "token", "key", "secret", "passw"}, is_in_name))

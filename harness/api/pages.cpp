@@ -138,8 +138,8 @@ std::optional<Json> take_next_page(const Api& api, const Call& call, const Json&
   std::vector<PageField> fields;
   collect_page_fields(page.body, "", fields);
   // A field that says "next" comes last, so it wins over one that repeats the current cursor.
-  std::ranges::stable_partition(fields,
-                                [](const auto& one) { return !has_any(one.words, {"next"}); });
+  std::stable_partition(fields.begin(), fields.end(),
+                        [](const auto& one) { return !has_any(one.words, {"next"}); });
   for (const PageField& field : fields) {
     const bool is_link = call.next_cursor.empty() && !call.route.method.empty() &&
                          has_any(words_in(field.pointer), {"next"}) && is_url(field.value);

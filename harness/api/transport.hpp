@@ -50,7 +50,7 @@ class Transport {
  public:
   virtual ~Transport() = default;
   // The following calls have these headers. A transport that has no such thing ignores them.
-  virtual void set_headers([[maybe_unused]] Headers headers) {}
+  virtual void set_headers([[maybe_unused]] const Headers& headers) {}
   // The references must outlive the task.
   virtual Task<Reply> send(const Call& call, const Json& arguments, Duration timeout) = 0;
 };

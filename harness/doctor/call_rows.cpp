@@ -36,7 +36,8 @@ std::string remedy_for_credentials(const api::TestedApi& api,
       std::ranges::count_if(counts, [](const auto& one) { return is_turned_away(one.second); });
   if (turned_away == 0 || (has_written && 2 * turned_away < std::ssize(counts))) return "";
   if (!api.login && (!api.token.empty() || !api.headers.empty()))
-    return R"(the nodes refuse what is in "token" or "headers"; a secret without a pointer is all that its command prints)";
+    return R"(the nodes refuse what is in "token" or "headers"; a secret without a pointer is )"
+           "all that its command prints";
   if (!api.login) return R"(the calls need credentials; add "login", "token" or "headers")";
   return fmt::format(R"(the login does not work; give it an account, and say where its token is: )"
                      R"("login": {{"call": "{}", "with": ..., "take": {{"token": "/..."}}}})",

@@ -201,10 +201,10 @@ void Noise::learn_from_unused(const std::string& call, const Reply& reply) {
   }
 }
 
-void Noise::learn_from_logins(const std::string& call, const Reply& first, const Reply& second,
-                              const Reply& third) {
-  const std::vector<FieldDifference> earlier = differences(call, first, second);
-  for (const FieldDifference& field : differences(call, second, third)) {
+void Noise::learn_from_logins(const std::string& call, const Reply& oldest, const Reply& middle,
+                              const Reply& newest) {
+  const std::vector<FieldDifference> earlier = differences(call, oldest, middle);
+  for (const FieldDifference& field : differences(call, middle, newest)) {
     if (std::ranges::count(earlier, field.path, &FieldDifference::path) > 0 &&
         learn(call + " " + field.path, "each login changes it"))
       ignore(call + " " + field.path);

@@ -48,8 +48,8 @@ class Noise {
   // or the cluster, if the answer about a real thing has the same value in that place.
   void learn_from_unused(const std::string& call, const Reply& reply);
   // Takes three answers of one node to one read, with a login between each two.
-  void learn_from_logins(const std::string& call, const Reply& first, const Reply& second,
-                         const Reply& third);
+  void learn_from_logins(const std::string& call, const Reply& oldest, const Reply& middle,
+                         const Reply& newest);
   // Takes the answers of each node to one read, while nothing was written. A field varies if it
   // keeps taking new values at all of them. A list is unordered if one node keeps changing its
   // order.

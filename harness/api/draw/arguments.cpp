@@ -212,21 +212,21 @@ class ArgumentDrawer {
     }
     for (const Shape::Member& member : shape.members) {
       if (api_.shapes[member.shape].is_special(kFieldMask) &&
-          object.value(member.name, Json()) == "")
+          object.value(member.name, Json()) == Json(""))
         object[member.name] = mask_for(object, slot.member(member.name));
     }
     return object;
   }
 
-  bool is_sent(const Shape::Member& member, const Slot& above, const Slot& slot) {
-    const std::string path = slot.path();
+  bool is_sent(const Shape::Member& member, const Slot& slot, const Slot& inner) {
+    const std::string path = inner.path();
     if (path == call_.cursor) return false;
     const auto form = call_.forms.lower_bound(path);
     const bool has_form = form != call_.forms.end() && (form->first + "/").starts_with(path + "/");
     if (member.is_required || member.group > 0 || has_form) return true;
-    if (above.example != nullptr) return slot.example != nullptr;
-    const std::uint32_t eighths = acceptance_.eighths_for(slot.field, above.field, eighths_);
-    return has_room(above) && shapes_rng_.chance(eighths, 8);
+    if (slot.example != nullptr) return inner.example != nullptr;
+    const std::uint32_t eighths = acceptance_.eighths_for(inner.field, slot.field, eighths_);
+    return has_room(slot) && shapes_rng_.chance(eighths, 8);
   }
 
   // An update names the fields of its resource that it changes (AIP-134).

@@ -41,7 +41,7 @@ bool is_long_duration(const Json& example) {
 
 std::vector<Json> texts_for(const std::string& name, const Shape& shape) {
   if (shape.format == "date") return {"2100-01-01"};
-  const std::vector<Json> dates{"2100-01-01T00:00:00Z", "2030-01-01T00:00:00Z"};
+  std::vector<Json> dates{"2100-01-01T00:00:00Z", "2030-01-01T00:00:00Z"};
   if (shape.format == "date-time" || has_word(name, {"at", "date"})) return dates;
   std::vector<Json> all;
   std::ranges::copy_if(shape.values, std::back_inserter(all), is_long_duration);

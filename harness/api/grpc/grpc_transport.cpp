@@ -69,7 +69,7 @@ class GrpcTransport final : public Transport {
                     std::move(tls)),
         headers_(std::move(headers)) {}
 
-  void set_headers(Headers headers) override { headers_ = std::move(headers); }
+  void set_headers(const Headers& headers) override { headers_ = headers; }
   Task<Reply> send(const Call& call, const Json& arguments, Duration timeout) override {
     return connection_.call(call.route.path, arguments, headers_, timeout);
   }

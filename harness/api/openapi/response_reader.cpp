@@ -1,5 +1,7 @@
 #include "harness/api/openapi/response_reader.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 
 #include "harness/core/tools/lower_ascii.hpp"
@@ -87,7 +89,7 @@ class ResponseReader {
       files_.charge(property);
       const Element& type = field(property, "type");
       if (type.is_null() || type == "object" || type == "array")
-        note_types(property, path + "/" + name, depth - 1, call);
+        note_types(property, fmt::format("{}/{}", path, name), depth - 1, call);
     }
   }
 

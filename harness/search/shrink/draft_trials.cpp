@@ -33,8 +33,9 @@ void DraftTrials::use(Runner& runner, std::optional<std::uint64_t> start_seed) {
   start_seed_ = start_seed;
 }
 
-std::optional<Trial> DraftTrials::trial_of(const Draft& draft, std::size_t id) const {
-  std::optional<TestPlan> plan = draft.plan(next_seed_ + id);
+std::optional<Trial> DraftTrials::trial_of(const Draft& draft, std::size_t id,
+                                           std::optional<std::uint64_t> seed) const {
+  std::optional<TestPlan> plan = draft.plan(seed.value_or(next_seed_ + id));
   if (!plan) return std::nullopt;
   if (can_reseed(*plan)) plan->start_seed = start_seed_;
   return Trial{.test = {.plan = std::move(*plan), .random = true}, .id = id, .wants_history = true};
@@ -58,13 +59,15 @@ std::optional<DraftFailure> DraftTrials::judge(FinishedTrial finished) {
 
 std::optional<std::pair<std::size_t, DraftFailure>> DraftTrials::first_failing(
     std::size_t first, std::size_t end,
-    const std::function<std::optional<Draft>(std::size_t)>& draft_at) {
+    const std::function<std::optional<Draft>(std::size_t)>& draft_at,
+    std::optional<std::uint64_t> seed) {
   std::optional<std::pair<std::size_t, DraftFailure>> found;
   std::size_t next = first;
   const auto propose = [&] {
     std::optional<Trial> trial;
     for (; !trial && next < end && !is_stopped(); ++next) {
-      if (const std::optional<Draft> draft = draft_at(next)) trial = trial_of(*draft, next - first);
+      if (const std::optional<Draft> draft = draft_at(next))
+        trial = trial_of(*draft, next - first, seed);
     }
     return trial;
   };

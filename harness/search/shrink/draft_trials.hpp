@@ -54,9 +54,11 @@ class DraftTrials {
 
   // Plays the drafts with the numbers from `first` to below `end`, up to the first one that fails.
   // Returns its number with its run. `draft_at` returns nullopt for one that is not worth a run.
+  // All get the `seed`, if there is one.
   std::optional<std::pair<std::size_t, DraftFailure>> first_failing(
       std::size_t first, std::size_t end,
-      const std::function<std::optional<Draft>(std::size_t)>& draft_at);
+      const std::function<std::optional<Draft>(std::size_t)>& draft_at,
+      std::optional<std::uint64_t> seed = {});
   // Plays the draft up to `most` times, as long as `goes_on` returns true.
   DraftTally measure(const Draft& draft, int most,
                      const std::function<bool(const DraftTally&)>& goes_on);
@@ -64,7 +66,8 @@ class DraftTrials {
   std::vector<std::string> unplayed_steps(Draft draft);
 
  private:
-  std::optional<Trial> trial_of(const Draft& draft, std::size_t id) const;
+  std::optional<Trial> trial_of(const Draft& draft, std::size_t id,
+                                std::optional<std::uint64_t> seed = {}) const;
   std::optional<DraftFailure> judge(FinishedTrial finished);
 
   const std::vector<SameFailure> wanted_;

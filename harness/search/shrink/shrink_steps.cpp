@@ -33,7 +33,7 @@ class StepShrinker {
       const bool has_stand_ins = !search_.stand_ins.empty();
       trials_.stop_if([&] {
         if (chain_.empty()) return is_past(has_stand_ins ? 30 : 50);
-        return has_stand_ins && best().size() > kMaxNear && is_past(40);
+        return ((has_stand_ins && best().size() > kMaxNear) || is_long_and_rare()) && is_past(40);
       });
       find_beginning(search_.drafts);
       if (!chain_.empty() && search_.reduces) reduce();
@@ -41,6 +41,10 @@ class StepShrinker {
       trials_.stop_if({});
       if (is_stuck && has_stand_ins && (chain_.empty() || best().size() > kMaxNear))
         turn_to_stand_ins();
+      // Fresh seeds hardly ever hit a rare failure. Its own seed repeats the run up to the first
+      // step that is left out.
+      keeps_seed_ = !chain_.empty() && is_long_and_rare();
+      if (keeps_seed_) reduce();
       is_minimal = search_.reduces && !trials_.is_stopped();
     });
     if (chain_.empty()) return {std::nullopt, trials_.runs()};
@@ -58,6 +62,10 @@ class StepShrinker {
  private:
   const Draft& best() const { return chain_.back().draft; }
   Trust trust() const { return chain_.back().trust; }
+  bool is_long_and_rare() const {
+    return search_.reduces && trust() == Trust::none && best().size() > kMaxParts &&
+           best().options.is_in_virtual_time();
+  }
 
   std::chrono::steady_clock::time_point after(int percent) const {
     return begin_ + (*search_.runner.end - begin_) / 100 * percent;
@@ -85,13 +93,14 @@ class StepShrinker {
   // without a loop gets more seeds instead of more turns.
   std::optional<FailedDraft> next_failing(
       std::size_t& next, std::size_t end, std::size_t seeds,
-      const std::function<std::optional<Draft>(std::size_t)>& at) {
+      const std::function<std::optional<Draft>(std::size_t)>& at,
+      std::optional<std::uint64_t> seed = {}) {
     const auto draft_at = [&](std::size_t number) {
       const std::optional<Draft> draft = at(number / seeds);
       const bool is_due = draft && (draft->turns == 0 || number % seeds == 0);
       return is_due ? std::optional(with_turns(*draft)) : std::nullopt;
     };
-    auto found = trials_.first_failing(next * seeds, end * seeds, draft_at);
+    auto found = trials_.first_failing(next * seeds, end * seeds, draft_at, seed);
     next = found ? found->first / seeds + 1 : end;
     if (!found) return std::nullopt;
     FailedDraft candidate{*draft_at(found->first), std::move(found->second)};
@@ -141,7 +150,10 @@ class StepShrinker {
   // Takes the first of these drafts that counts, and returns its number, or `end` if none does.
   std::size_t accept_first(std::size_t next, std::size_t end,
                            const std::function<std::optional<Draft>(std::size_t)>& draft_at) {
-    while (auto found = next_failing(next, end, static_cast<std::size_t>(effort_), draft_at)) {
+    std::optional<std::uint64_t> seed;
+    if (keeps_seed_ && trust() == Trust::none) seed = chain_.back().run.plan.seed;
+    const auto seeds = static_cast<std::size_t>(seed ? 1 : effort_);
+    while (auto found = next_failing(next, end, seeds, draft_at, seed)) {
       // Without a wait, the next step may wait for a whole minute in each turn.
       const Duration longest = 2 * chain_.back().run.time_of_turn() + 10 * kSecond;
       if (found->trust < trust() || found->run.time_of_turn() > longest) continue;
@@ -266,6 +278,7 @@ class StepShrinker {
   std::vector<FailedDraft> chain_;  // the accepted candidates, the best one last
   int effort_ = 1;
   bool is_stand_in_ = false;
+  bool keeps_seed_ = false;
 };
 
 }  // namespace

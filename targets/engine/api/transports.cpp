@@ -33,7 +33,7 @@ class HttpTransport final : public api::Transport {
         requests_(environment, api.tls_files),
         node_(node) {}
 
-  void set_headers(api::Headers headers) override { headers_ = std::move(headers); }
+  void set_headers(const api::Headers& headers) override { headers_ = headers; }
 
   Task<Reply> send(const api::Call& call, const Json& arguments, Duration timeout) override {
     const api::EncodedRequest encoded = api::encode_request(api_.base, call.route, arguments);

@@ -22,7 +22,7 @@ using Service = std::function<Reply(Sent)>;
 struct ServingTransport final : Transport {
   ServingTransport(const Service& its_service, NodeId its_node)
       : service(its_service), node(its_node) {}
-  void set_headers(Headers given) override { headers = std::move(given); }
+  void set_headers(const Headers& given) override { headers = given; }
   Task<Reply> send(const Call& call, const Json& arguments, Duration /*timeout*/) override {
     Sent sent{node, call.name, arguments, {}};
     sent.headers.insert(headers.begin(), headers.end());
@@ -141,7 +141,7 @@ TEST_F(ApiConnections, ATokenGoesWhereItsSchemeOrTheUserSays) {
   EXPECT_TRUE(works("{type: apiKey, in: header, name: Key}", "{}",
                     [](Sent sent) { return sent.headers["Key"]; }));
   EXPECT_TRUE(works("{type: apiKey, in: query, name: k}", "{}",
-                    [](Sent sent) { return sent.arguments.value("k", ""); }));
+                    [](Sent sent) { return bare_text(sent.arguments["k"]); }));
   EXPECT_TRUE(works("{type: apiKey, in: cookie, name: sid}", "{}",
                     [](Sent sent) { return sent.headers["Cookie"].substr(4); }));
   EXPECT_TRUE(works("{type: oauth2}", R"({"headers": {"Own": "t {secret:t}"},

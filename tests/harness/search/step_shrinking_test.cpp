@@ -78,6 +78,29 @@ TEST(StepShrinking, ARareFailureGetsALoopThatFailsWithNearlyEverySeed) {
   }
 }
 
+TEST(StepShrinking, AFailureThatNoOtherSeedHitsShrinksWithItsOwn) {
+  std::string text = "lenient: true\nsteps:\n- pause: leader\n";
+  for (int i = 0; i < 8; ++i) text += "- isolate: any\n- await: 10ms\n- heal\n";
+  Draft draft = draft_of(text + "- kill: follower\n- await: 20ms\n");
+  draft.turns = 0;
+  std::optional<std::uint64_t> lucky;
+  const auto run = [&lucky](const Trial& trial, const auto&) {
+    const TestPlan& plan = trial.test.plan;
+    if (!lucky) lucky = plan.seed;
+    return play(plan, plan.seed == lucky ? 100 : 0);
+  };
+  const RunnerOptions runner{.end = std::chrono::steady_clock::now() + std::chrono::hours(1),
+                             .run = run};
+  OtherFailures others;
+  const ShrunkSteps found =
+      shrink_steps({{draft}, {{{"check", "lost"}}}, runner}, others).found.value();
+  EXPECT_THAT(found.run.plan.scenario.text(),
+              testing::EndsWith("  - pause: leader\n  - kill: follower\n"));
+  EXPECT_LE(count_steps(scenario::steps_of(found.run.plan)->steps), 3U);
+  EXPECT_EQ(found.run.plan.seed, lucky);
+  EXPECT_EQ(found.rate.failed, 0);
+}
+
 TEST(StepShrinking, AStandInIsOnlyForStepsThatDoNotFailAndHasNoCause) {
   const Draft passing = draft_of("lenient: true\nsteps:\n- pause: leader\n");
   const Draft failing = draft_of("lenient: true\nsteps:\n- pause: leader\n- kill: follower\n");
