@@ -148,7 +148,7 @@ std::optional<Json> take_next_page(const Api& api, const Call& call, const Json&
     const Json::json_pointer place(field.pointer);
     page.body.at(place.parent_pointer()).erase(place.back());
     if (has_any(field.words, {"prev", "previou", "start"})) continue;
-    if (field.value.is_null() || field.value.is_boolean() || field.value == "" ||
+    if (field.value.is_null() || field.value.is_boolean() || field.value == Json("") ||
         field.value == 0 || field.value == "0") {
       if (has_any(field.words, {"next"})) next.reset();
     } else if (is_link) {
