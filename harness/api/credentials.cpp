@@ -26,7 +26,7 @@ void change_texts(Json& json, const std::function<void(std::string&)>& change) {
 // OAuth 2 calls it "access_token" (RFC 6749, 5.1). Returns 0 for a text that cannot be the token.
 std::size_t likeness_to_token(const Leaf& leaf, const std::string& text) {
   constexpr std::size_t kAnyLength = 1'000'000;
-  const std::vector<std::string> words = words_in(leaf.name);
+  const std::vector<std::string> words = words_in(leaf.name);  // without a final 's': "acces"
   const auto has = [&words](const char* word) { return std::ranges::count(words, word) > 0; };
   if (has("refresh") || has("type") || text.find(' ') != std::string::npos) return 0;
   const bool is_named = has("token") || has("jwt") || has("key") || has("session") || has("secret");

@@ -15,7 +15,7 @@ bool has_any(const Words& words, std::initializer_list<std::string_view> wanted)
   return std::ranges::find_first_of(words, wanted) != words.end();
 }
 
-// The whole name must fit, since a `bookmark_id` or a `marker_colour` is data.
+// The whole name must fit, since a `bookmark_id` is data. words_in() drops a final 's': "previou".
 bool is_cursor(Words words) {
   const bool has_main_word =
       has_any(words, {"cursor", "continuation", "continue", "marker", "bookmark"}) ||

@@ -154,8 +154,8 @@ void Supervisor::run_due() {
   for (const auto& weak : files.watchers) {
     if (const auto file = weak.lock()) file->look();
   }
-  // If a program has just woken the controller, a timer that rings in vain must not make the
-  // controller see that at the timer's earlier moment.
+  // A program may have just woken the controller. Quiet timers then go first, or the controller
+  // would run at their earlier time, and a run with such a timer would differ from one without.
   if (processes.scheduler.has_timeless()) world.run_quiet_due();
   for (;;) {
     const std::optional<Time> happened = world.run_next_due();
