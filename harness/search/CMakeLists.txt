@@ -1,6 +1,8 @@
 # `faultline test` needs this part, which is built first: see harness/cli/CMakeLists.txt.
 faultline_library(faultline_search COLD SOURCES
   engine/disk_reserve.cpp
+  engine/ingredients.cpp
+  engine/reached.cpp
   engine/runner.cpp
   engine/search.cpp
   engine/trial.cpp
@@ -8,21 +10,18 @@ faultline_library(faultline_search COLD SOURCES
   engine/trial_run.cpp
   engine/worker_pool.cpp
   sources/failure_memory.cpp
-  sources/ingredients.cpp
-  sources/reached.cpp
   sources/seed_search.cpp
   sources/seed_set.cpp
   sources/series.cpp
   LINK faultline_coverage faultline_session)
 
 faultline_library(faultline_searches COLD SOURCES
-  campaign/campaign.cpp
   campaign/campaign_points.cpp
   campaign/campaign_runner.cpp
   campaign/campaign_summary.cpp
   campaign/campaign_sweeps.cpp
+  campaign/drawn_runs.cpp
   campaign/failure_causes.cpp
-  campaign/fresh_seeds.cpp
   campaign/pages/campaign_failures.cpp
   campaign/pages/campaign_files.cpp
   campaign/pages/campaign_overview.cpp
@@ -37,17 +36,21 @@ faultline_library(faultline_searches COLD SOURCES
   campaign/run_record.cpp
   campaign/shared_folder.cpp
   campaign/shared_traits.cpp
+  campaign/swept_runs.cpp
   engine/shared_budget.cpp
+  records/campaign.cpp
+  records/fresh_seeds.cpp
+  records/scope.cpp
   regression/fix_check.cpp
   regression/regression.cpp
   regression/regression_search.cpp
-  regression/retelling.cpp
   shrink/call_edits.cpp
   shrink/draft.cpp
   shrink/draft_choice.cpp
   shrink/draft_trials.cpp
   shrink/first_drafts.cpp
   shrink/other_failures.cpp
+  shrink/retelling.cpp
   shrink/shrink.cpp
   shrink/shrink_beginnings.cpp
   shrink/shrink_candidates.cpp
@@ -58,16 +61,13 @@ faultline_library(faultline_searches COLD SOURCES
   shrink/step_edits.cpp
   sources/command_seeds.cpp
   sources/corpus.cpp
-  sources/drawn_runs.cpp
   sources/guide.cpp
   sources/guided_runs.cpp
-  sources/swept_runs.cpp
   sweep/cases.cpp
   sweep/coverage.cpp
   sweep/hold_cases.cpp
   sweep/omissions.cpp
   sweep/opening.cpp
-  sweep/scope.cpp
   sweep/shares.cpp
   sweep/sweep.cpp
   sweep/swept_programs.cpp

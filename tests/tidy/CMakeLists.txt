@@ -1,4 +1,5 @@
 faultline_test(tidy_test CORE HOT LABEL unit SOURCES
+  circles.cpp
   decision_rules.cpp
   decision_rules_test.cpp
   function_length.cpp

@@ -14,6 +14,9 @@ using Findings = std::vector<std::string>;
 // Who may include whom; and an include names a file of ours by its path from the root.
 Findings check_includes(const Tree& tree);
 
+// No folder within `root` includes one that depends on it.
+Findings check_circles(const Tree& tree, std::string_view root);
+
 // Lines of 100 columns (code, CMake and shell).
 Findings check_columns(const Tree& tree);
 

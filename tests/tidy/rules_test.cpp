@@ -73,6 +73,16 @@ TEST(Includes, AFolderThatNobodyPlacedIsFound) {
               ElementsAre(HasSubstr("no place")));
 }
 
+TEST(Circles, OfFoldersAreFound) {
+  Tree tree{file("s/a/x.cpp", "#include \"s/a/x.hpp\"\n#include \"s/b/y.hpp\""),
+            file("s/b/y.hpp", "#include \"s/c/z.hpp\""), file("s/d/w.hpp", "#include \"s/a/x.hpp\"")};
+  EXPECT_THAT(check_circles(tree, "s"), IsEmpty());
+  tree.push_back(file("s/c/z.cpp", "#include \"s/a/x.hpp\""));
+  EXPECT_THAT(check_circles(tree, "s"),
+              ElementsAre(HasSubstr("s/a includes s/b"), HasSubstr("s/b includes s/c"),
+                          HasSubstr("s/c includes s/a")));
+}
+
 TEST(Columns, CountsCodePoints) {
   std::string wide;
   for (int i = 0; i < 100; ++i) wide += "\u00e9";

@@ -34,6 +34,9 @@ TEST(Tidy, TheTreeIsThere) {
 TEST(Tidy, Includes) {
   expect_none(check_includes(tree()));
 }
+TEST(Tidy, Circles) {
+  expect_none(check_circles(tree(), "harness/search"));
+}
 TEST(Tidy, Columns) {
   expect_none(check_columns(tree()));
 }

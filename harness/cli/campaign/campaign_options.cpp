@@ -4,7 +4,7 @@
 
 #include "harness/cli/plan_flags.hpp"
 #include "harness/core/errors.hpp"
-#include "harness/search/campaign/fresh_seeds.hpp"
+#include "harness/search/records/fresh_seeds.hpp"
 
 namespace faultline::cli {
 

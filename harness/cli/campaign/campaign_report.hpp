@@ -11,9 +11,9 @@
 
 #include "harness/cli/result_files.hpp"
 #include "harness/failures/accepted_failures.hpp"
-#include "harness/search/campaign/campaign.hpp"
 #include "harness/search/campaign/campaign_summary.hpp"
 #include "harness/search/engine/runner.hpp"
+#include "harness/search/records/campaign.hpp"
 #include "harness/session/progress.hpp"
 #include "harness/store/json_value.hpp"
 

@@ -22,11 +22,11 @@
 #include <string>
 #include <vector>
 
-#include "harness/search/campaign/campaign.hpp"
 #include "harness/search/campaign/campaign_sweeps.hpp"
+#include "harness/search/campaign/drawn_runs.hpp"
+#include "harness/search/campaign/swept_runs.hpp"
 #include "harness/search/engine/shared_budget.hpp"
-#include "harness/search/sources/drawn_runs.hpp"
-#include "harness/search/sources/swept_runs.hpp"
+#include "harness/search/records/campaign.hpp"
 #include "harness/store/campaign_journal.hpp"
 
 namespace faultline {

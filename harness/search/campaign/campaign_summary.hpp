@@ -10,8 +10,8 @@
 #include <vector>
 
 #include "harness/core/verdict.hpp"
-#include "harness/search/campaign/campaign.hpp"
 #include "harness/search/campaign/failure_causes.hpp"
+#include "harness/search/records/campaign.hpp"
 #include "harness/search/sources/seed_set.hpp"
 #include "harness/search/sweep/coverage.hpp"
 

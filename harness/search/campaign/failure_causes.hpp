@@ -12,8 +12,8 @@
 #include <vector>
 
 #include "harness/core/verdict.hpp"
-#include "harness/search/campaign/campaign.hpp"
 #include "harness/search/campaign/shared_traits.hpp"
+#include "harness/search/records/campaign.hpp"
 
 namespace faultline {
 

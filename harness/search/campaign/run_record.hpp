@@ -3,8 +3,8 @@
 
 #include <functional>
 
-#include "harness/search/campaign/campaign.hpp"
 #include "harness/search/engine/trial.hpp"
+#include "harness/search/records/campaign.hpp"
 
 namespace faultline {
 

@@ -16,7 +16,7 @@
 #include <string>
 
 #include "harness/core/tools/file_descriptor.hpp"
-#include "harness/search/campaign/campaign.hpp"
+#include "harness/search/records/campaign.hpp"
 
 namespace faultline {
 

@@ -7,7 +7,8 @@
 #include <string>
 #include <vector>
 
-#include "harness/search/campaign/campaign.hpp"
+#include "harness/search/records/campaign.hpp"
+
 
 namespace faultline {
 

@@ -12,7 +12,7 @@
 
 #include "harness/run/point_coverage.hpp"
 #include "harness/run/schedule.hpp"
-#include "harness/search/sources/reached.hpp"
+#include "harness/search/engine/reached.hpp"
 #include "harness/session/checkpoints.hpp"
 #include "harness/session/single_run.hpp"
 

@@ -20,7 +20,7 @@
 #include "harness/recordings/scenario_file.hpp"
 #include "harness/recordings/scratch_folder.hpp"
 #include "harness/report/content/run_points.hpp"
-#include "harness/search/sources/ingredients.hpp"
+#include "harness/search/engine/ingredients.hpp"
 #include "harness/session/checkpoints.hpp"
 #include "harness/session/cpu_time.hpp"
 #include "harness/session/judge.hpp"

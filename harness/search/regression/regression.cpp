@@ -5,7 +5,6 @@
 #include <string>
 #include <utility>
 
-#include "harness/registry/registry.hpp"
 #include "harness/search/shrink/shrink_candidates.hpp"
 
 namespace faultline {
@@ -53,18 +52,6 @@ void forget_other_seeds(TestPlan& plan) {
   plan.reseeds.clear();
   plan.lost_messages.clear();
   plan.branches.clear();
-}
-
-void name_settings_of_bugs(TestPlan& plan) {
-  const auto target = find_target(plan.target);
-  if (!target || target->settings_of_bugs == nullptr) return;
-  std::vector<std::string> implied;
-  for (std::string& setting : target->settings_of_bugs(plan.bugs)) {
-    const bool is_named = std::ranges::count(plan.settings, setting) > 0 ||
-                          std::ranges::count(implied, setting) > 0;  // --set would refuse it twice
-    if (!is_named) implied.push_back(std::move(setting));
-  }
-  plan.settings.insert(plan.settings.begin(), implied.begin(), implied.end());
 }
 
 std::optional<ScheduledTest> with_healthy_beginning(const ScheduledTest& least,

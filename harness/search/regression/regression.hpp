@@ -21,9 +21,6 @@ std::optional<ScheduledTest> with_healthy_beginning(const ScheduledTest& least,
 // which is not much longer than that run was until its violation.
 ScheduledTest random_test(const TestPlan& plan, const History& recorded);
 
-// Writes down the settings that only a bug switches on, so that the system is the same without it.
-void name_settings_of_bugs(TestPlan& plan);
-
 // Makes each run of the plan depend on its own seed, from its start to its end.
 void forget_other_seeds(TestPlan& plan);
 

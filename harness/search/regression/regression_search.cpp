@@ -7,6 +7,7 @@
 
 #include "harness/plan/environment_traits.hpp"
 #include "harness/search/regression/regression.hpp"
+#include "harness/search/shrink/shrink_candidates.hpp"
 #include "harness/verdict/notes/slow_start.hpp"
 
 namespace faultline {

@@ -8,7 +8,7 @@
 #include "harness/api/draw/arguments.hpp"
 #include "harness/api/names.hpp"
 #include "harness/registry/api_targets.hpp"
-#include "harness/search/regression/retelling.hpp"
+#include "harness/search/shrink/retelling.hpp"
 
 namespace faultline {
 namespace {

@@ -17,7 +17,7 @@
 #include "harness/registry/api_targets.hpp"
 #include "harness/registry/registry.hpp"
 #include "harness/scenario/language.hpp"
-#include "harness/search/regression/regression.hpp"
+#include "harness/search/shrink/shrink_candidates.hpp"
 
 namespace faultline {
 namespace {

@@ -21,7 +21,7 @@
 #include "harness/scenario/language.hpp"
 #include "harness/scenario/scenario_reader.hpp"
 #include "harness/scenario/shipped_files.hpp"
-#include "harness/search/regression/retelling.hpp"
+#include "harness/search/shrink/retelling.hpp"
 #include "harness/verdict/kinds.hpp"
 
 namespace faultline {

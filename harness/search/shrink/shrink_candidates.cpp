@@ -8,6 +8,7 @@
 #include "harness/core/faults/op_nodes.hpp"
 #include "harness/core/hold.hpp"
 #include "harness/core/point.hpp"
+#include "harness/registry/registry.hpp"
 
 namespace faultline {
 namespace {
@@ -273,6 +274,18 @@ ScheduledTest reseeded(const ScheduledTest& test, Reseed reseed) {
   std::erase_if(result.plan.reseeds, [&](const Reseed& one) { return one.time >= reseed.time; });
   result.plan.reseeds.push_back(reseed);
   return result;
+}
+
+void name_settings_of_bugs(TestPlan& plan) {
+  const auto target = find_target(plan.target);
+  if (!target || target->settings_of_bugs == nullptr) return;
+  std::vector<std::string> implied;
+  for (std::string& setting : target->settings_of_bugs(plan.bugs)) {
+    const bool is_named = std::ranges::count(plan.settings, setting) > 0 ||
+                          std::ranges::count(implied, setting) > 0;  // --set would refuse it twice
+    if (!is_named) implied.push_back(std::move(setting));
+  }
+  plan.settings.insert(plan.settings.begin(), implied.begin(), implied.end());
 }
 
 }  // namespace faultline

@@ -61,4 +61,7 @@ Time first_difference(const ScheduledTest& a, const ScheduledTest& b);
 // Returns the test that has the random choices of another seed from `reseed.time` on.
 ScheduledTest reseeded(const ScheduledTest& test, Reseed reseed);
 
+// Writes down the settings that only a bug switches on, so that the system is the same without it.
+void name_settings_of_bugs(TestPlan& plan);
+
 }  // namespace faultline

@@ -7,7 +7,7 @@
 
 #include "harness/core/faults/fault_kinds.hpp"
 #include "harness/scenario/language.hpp"
-#include "harness/search/regression/retelling.hpp"
+#include "harness/search/shrink/retelling.hpp"
 
 namespace faultline {
 namespace {

@@ -12,7 +12,7 @@
 
 #include "harness/core/rng.hpp"
 #include "harness/plan/plan.hpp"
-#include "harness/search/sources/reached.hpp"
+#include "harness/search/engine/reached.hpp"
 
 namespace faultline {
 

@@ -10,7 +10,7 @@
 #include "harness/core/tools/counted.hpp"
 #include "harness/core/tools/utf8.hpp"
 #include "harness/failures/run_failures.hpp"
-#include "harness/search/sources/ingredients.hpp"
+#include "harness/search/engine/ingredients.hpp"
 #include "harness/session/checkpoints.hpp"
 
 namespace faultline {

@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "harness/run/point_coverage.hpp"
+#include "harness/search/records/scope.hpp"
 #include "harness/search/sweep/cases.hpp"
-#include "harness/search/sweep/scope.hpp"
 
 namespace faultline::sweep {
 

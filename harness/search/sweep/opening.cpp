@@ -6,7 +6,7 @@
 #include <tuple>
 
 #include "harness/core/rng.hpp"
-#include "harness/search/campaign/fresh_seeds.hpp"
+#include "harness/search/records/fresh_seeds.hpp"
 
 namespace faultline::sweep {
 namespace {

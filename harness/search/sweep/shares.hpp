@@ -4,7 +4,7 @@
 #include <span>
 #include <vector>
 
-#include "harness/search/campaign/campaign.hpp"
+#include "harness/search/records/campaign.hpp"
 #include "harness/search/sweep/cases.hpp"
 
 namespace faultline::sweep {

@@ -10,7 +10,7 @@
 #include "harness/core/tools/stable_hash.hpp"
 #include "harness/plan/environment_traits.hpp"
 #include "harness/scenario/scenario_reader.hpp"
-#include "harness/search/campaign/fresh_seeds.hpp"
+#include "harness/search/records/fresh_seeds.hpp"
 #include "harness/search/sweep/shares.hpp"
 #include "harness/store/atomic_file.hpp"
 #include "harness/store/source.hpp"

@@ -15,8 +15,8 @@
 #include <string>
 #include <vector>
 
-#include "harness/search/campaign/campaign.hpp"
 #include "harness/search/engine/trial.hpp"
+#include "harness/search/records/campaign.hpp"
 #include "harness/search/sweep/cases.hpp"
 #include "harness/search/sweep/omissions.hpp"
 #include "harness/search/sweep/opening.hpp"

@@ -1,4 +1,3 @@
-#include "harness/search/campaign/campaign.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -7,6 +6,7 @@
 #include <set>
 
 #include "harness/search/campaign/campaign_summary.hpp"
+#include "harness/search/records/campaign.hpp"
 
 namespace faultline {
 namespace {

@@ -6,8 +6,8 @@
 #include "harness/core/avoided.hpp"
 #include "harness/core/rng.hpp"
 #include "harness/search/campaign/failure_causes.hpp"
+#include "harness/search/engine/ingredients.hpp"
 #include "harness/search/sources/failure_memory.hpp"
-#include "harness/search/sources/ingredients.hpp"
 #include "nemeses/point/aims.hpp"
 
 namespace faultline::steering_test {

@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
-#include "harness/search/campaign/campaign.hpp"
 #include "harness/search/campaign/campaign_summary.hpp"
+#include "harness/search/records/campaign.hpp"
 
 namespace faultline {
 

@@ -10,8 +10,8 @@
 #include <vector>
 
 #include "harness/coverage/coverage_report.hpp"
-#include "harness/search/campaign/campaign.hpp"
 #include "harness/search/campaign/campaign_summary.hpp"
+#include "harness/search/records/campaign.hpp"
 
 namespace faultline {
 

@@ -6,7 +6,7 @@
 
 #include "harness/coverage/coverage_report.hpp"
 #include "harness/json/json_value.hpp"
-#include "harness/search/campaign/campaign.hpp"
+#include "harness/search/records/campaign.hpp"
 
 namespace faultline {
 

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "harness/json/json_value.hpp"
-#include "harness/search/campaign/campaign.hpp"
+#include "harness/search/records/campaign.hpp"
 
 namespace faultline {
 

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "harness/planning/plan_options.hpp"
-#include "harness/search/campaign/campaign.hpp"
+#include "harness/search/records/campaign.hpp"
 #include "harness/search/sources/seed_set.hpp"
 #include "harness/search/sweep/sweep.hpp"
 

@@ -26,7 +26,7 @@
 #include "harness/scenario/scenario_reader.hpp"
 #include "harness/search/campaign/plans/scenario_order.hpp"
 #include "harness/search/campaign/plans/setting_pairs.hpp"
-#include "harness/search/sources/ingredients.hpp"
+#include "harness/search/engine/ingredients.hpp"
 
 namespace faultline {
 namespace {

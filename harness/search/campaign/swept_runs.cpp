@@ -1,4 +1,4 @@
-#include "harness/search/sources/swept_runs.hpp"
+#include "harness/search/campaign/swept_runs.hpp"
 
 #include <utility>
 

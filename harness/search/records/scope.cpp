@@ -1,11 +1,11 @@
-#include "harness/search/sweep/scope.hpp"
+#include "harness/search/records/scope.hpp"
 
 #include <fmt/format.h>
 
 #include <nlohmann/json.hpp>
 
 #include "harness/core/tools/utf8.hpp"
-#include "harness/search/campaign/json_fields.hpp"
+#include "harness/search/records/json_fields.hpp"
 
 namespace faultline::sweep {
 namespace {

@@ -1,4 +1,4 @@
-#include "harness/search/campaign/fresh_seeds.hpp"
+#include "harness/search/records/fresh_seeds.hpp"
 
 #include <fmt/format.h>
 

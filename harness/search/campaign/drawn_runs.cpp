@@ -1,4 +1,4 @@
-#include "harness/search/sources/drawn_runs.hpp"
+#include "harness/search/campaign/drawn_runs.hpp"
 
 #include <functional>
 #include <utility>

@@ -1,4 +1,4 @@
-#include "harness/search/campaign/campaign.hpp"
+#include "harness/search/records/campaign.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -10,7 +10,8 @@
 #include <optional>
 #include <tuple>
 
-#include "harness/search/campaign/json_fields.hpp"
+#include "harness/search/records/json_fields.hpp"
+
 
 namespace faultline {
 namespace {

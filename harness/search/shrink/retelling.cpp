@@ -1,4 +1,4 @@
-#include "harness/search/regression/retelling.hpp"
+#include "harness/search/shrink/retelling.hpp"
 
 #include <fmt/format.h>
 

@@ -1,4 +1,4 @@
-#include "harness/search/sources/ingredients.hpp"
+#include "harness/search/engine/ingredients.hpp"
 
 #include <algorithm>
 #include <ranges>

@@ -19,8 +19,8 @@
 #include "harness/recordings/failure_files.hpp"
 #include "harness/run/point_coverage.hpp"
 #include "harness/run/run_coverage.hpp"
+#include "harness/search/records/scope.hpp"
 #include "harness/search/sources/seed_set.hpp"
-#include "harness/search/sweep/scope.hpp"
 
 namespace faultline {
 

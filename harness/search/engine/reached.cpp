@@ -1,4 +1,4 @@
-#include "harness/search/sources/reached.hpp"
+#include "harness/search/engine/reached.hpp"
 
 #include <algorithm>
 
