@@ -112,7 +112,7 @@ Section scenarios_section() {
 }
 
 // Returns the values of the step's field `fault`, if it takes one of a few words.
-std::vector<std::string> faults_of(const scenario::Verb& verb) {
+std::vector<std::string> faults_of(const scenario::VerbForm& verb) {
   if (verb.function == kFailDisk) return {kDiskFaults.begin() + 1, kDiskFaults.end()};
   if (verb.function == kStartCorruption) return {kDiskDamages.begin(), kDiskDamages.end()};
   if (verb.function == kDamageFile) return {kFileDamages.begin(), kFileDamages.end()};
@@ -124,7 +124,7 @@ std::vector<std::string> faults_of(const scenario::Verb& verb) {
 
 Section steps_section() {
   Section section{"steps", {}};
-  const auto add = [&section](std::string_view name, const scenario::Verb& verb) {
+  const auto add = [&section](std::string_view name, const scenario::VerbForm& verb) {
     const std::vector<std::string> fields = verb.field_names();
     const std::vector<std::string> faults = faults_of(verb);
     std::string doc =
@@ -132,8 +132,8 @@ Section steps_section() {
     if (!faults.empty()) doc += fmt::format("; faults: {}", fmt::join(faults, ", "));
     section.rows.push_back({std::string(name), doc, {{"fields", fields}, {"faults", faults}}});
   };
-  for (const scenario::Verb& verb : scenario::verbs()) add(verb.name, verb);
-  add("write", scenario::verb_of({"write"}));  // Every function of a workload has these fields.
+  for (const scenario::VerbForm& verb : scenario::verbs()) add(verb.name, verb);
+  add("write", scenario::verb_of({scenario::Verb::write}));  // Every function of a workload has these fields.
   return section;
 }
 

@@ -85,7 +85,7 @@ class ApiTrial {
 
   void add_call(const std::string& name, const Value& arguments, const std::string& label,
                 const std::string& via) {
-    scenario::Step step{"call", {{"value", name}}};
+    scenario::Step step{scenario::Verb::call, {{"value", name}}};
     if (arguments != Value("{}")) step.fields.push_back({"with", arguments});
     if (!label.empty()) step.fields.push_back({"as", label});
     if (!via.empty() && layout_.nodes_with_clients > 1) step.fields.push_back({"via", via});
@@ -93,13 +93,13 @@ class ApiTrial {
   }
 
   static std::vector<scenario::Step> with_comparison(std::vector<scenario::Step> steps) {
-    if (steps.empty() || steps.back().verb != "compare") steps.push_back({"compare"});
+    if (steps.empty() || steps.back().verb != scenario::Verb::compare) steps.push_back({scenario::Verb::compare});
     return steps;
   }
 
   Task<> wait_until(Time time) {
     const Duration ms = (time - clock_.now()) / kMillisecond;
-    if (ms > 0) add_step({"await", {{"time", fmt::format("{}ms", ms)}}});
+    if (ms > 0) add_step({scenario::Verb::await, {{"time", fmt::format("{}ms", ms)}}});
     co_await sleep_until(clock_, time);
   }
 
@@ -159,7 +159,7 @@ class ApiTrial {
     });
     ProcessPower& processes = *environment_.powers().processes;
     processes.pause(follower);
-    add_step({"pause", {{"nodes", node_name(follower)}}});
+    add_step({scenario::Verb("pause"), {{"nodes", node_name(follower)}}});
     is_paused_ = true;
     co_await environment_.settled();
     const std::int64_t writes = std::clamp(4 * std::ssize(succeeded_), 20L, 400L);
@@ -171,8 +171,8 @@ class ApiTrial {
       if (done.error == kTimeout) ++timeouts;
     }
     co_await wait_until(clock_.now() + kSecond);
-    add_step({"restart", {{"nodes", node_name(follower)}}});
-    add_step({"await", {{"ready"}}});
+    add_step({scenario::Verb::restart, {{"nodes", node_name(follower)}}});
+    add_step({scenario::Verb::await, {{"ready"}}});
     is_paused_ = false;
     api::Cluster cluster(environment_, *target_, setup_.recovery_bound, interrupted);
     co_await cluster.restart(follower);
@@ -222,7 +222,7 @@ class ApiTrial {
     // Another run may not choose the same reads by itself.
     if (has_failed && !outcome.anomalies.empty())
       add_call(outcome.anomalies[0].call, outcome.anomalies[0].drawn_arguments, "", "");
-    if (has_written) add_step({"compare", {{"across", occasion}}});
+    if (has_written) add_step({scenario::Verb::compare, {{"across", occasion}}});
     has_failed_ |= has_failed;
     report(outcome, has_written);
   }

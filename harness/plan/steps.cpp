@@ -9,7 +9,14 @@ struct Steps::Shared {
   std::string yaml;
   std::mutex mutex;
   std::shared_ptr<const scenario::ReadSteps> read;
+  Writer writer = nullptr;  // It has yet to make `yaml`.
 };
+
+Steps::Steps(std::shared_ptr<const scenario::ReadSteps> steps, Writer writer)
+    : shared_(std::make_shared<Shared>()) {
+  shared_->read = std::move(steps);
+  shared_->writer = writer;
+}
 
 Steps::Steps(std::string yaml) {
   if (yaml.empty()) return;
@@ -23,7 +30,10 @@ Steps::Shared& Steps::shared() const {
 }
 
 const std::string& Steps::text() const {
-  return shared().yaml;
+  Shared& its = shared();
+  const std::lock_guard lock(its.mutex);
+  if (its.writer != nullptr) its.yaml = std::exchange(its.writer, nullptr)(*its.read);
+  return its.yaml;
 }
 
 const scenario::ReadSteps& Steps::read(Reader reader) const {

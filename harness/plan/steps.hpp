@@ -1,5 +1,5 @@
-// Steps: the steps of a scenario or a walk, as a plan holds them. The value is their YAML, which is
-// read at most once for all copies: see scenario::steps_of(). Any thread.
+// Steps: the steps of a scenario or a walk, as a plan holds them. They begin as a value or as stored
+// YAML, and all copies share the other form once it is needed: see scenario::steps_of(). Any thread.
 #pragma once
 
 #include <memory>
@@ -15,8 +15,10 @@ struct ReadSteps;
 class Steps {
  public:
   using Reader = std::shared_ptr<const scenario::ReadSteps> (*)(std::string_view yaml);
+  using Writer = std::string (*)(const scenario::ReadSteps& steps);
 
   Steps() = default;
+  Steps(std::shared_ptr<const scenario::ReadSteps> steps, Writer writer);
   // NOLINTBEGIN(google-explicit-constructor): steps may stand wherever their text does.
   Steps(std::string yaml);
   Steps(std::string_view yaml) : Steps(std::string(yaml)) {}

@@ -32,27 +32,27 @@ class DryRun {
   }
 
   std::string check(const Step& step) {
-    const bool is_wait = step.verb == "await";
-    const bool needs_leader = mentions(step, "leader") || step.verb == "hand-over" ||
-                              (step.verb == "expect" && step.has("that")) ||
+    const bool is_wait = step.verb == Verb::await;
+    const bool needs_leader = mentions(step, "leader") || step.verb == Verb::hand_over ||
+                              (step.verb == Verb::expect && step.has("that")) ||
                               (is_wait && (step.has("leader") || step.has("new-leader")));
     if (needs_leader && !parts_.target->has_leader()) return lacks("leader");
-    if (verb_of(step).kind == Verb::Kind::heal && mentions(step, "earliest needed")) return "";
+    if (verb_of(step).kind == VerbForm::Kind::heal && mentions(step, "earliest needed")) return "";
     const Result<Roles> roles = cast_.assign(step, rng_);
-    if (!roles && is_lenient_ && step.verb != "name") return "";
+    if (!roles && is_lenient_ && step.verb != Verb::name) return "";
     if (!roles) return fmt::format("{} among {} nodes", roles.error().message, cast_.all().size());
     for (const Field& field : step.fields) {
       const NodeSet named = nodes_of(names_nodes(step, field) ? plain_text(field.value) : "");
       if (!named.empty() && *named.rbegin() >= plan_.nodes)
         return "there is no node " + node_name(*named.rbegin());
     }
-    const Verb::Kind kind = verb_of(step).kind;
-    const bool is_fault = kind == Verb::Kind::fault || kind == Verb::Kind::action;
+    const VerbForm::Kind kind = verb_of(step).kind;
+    const bool is_fault = kind == VerbForm::Kind::fault || kind == VerbForm::Kind::action;
     if ((is_fault || is_wait) && !cast_.all().empty()) cast_.see_event(*cast_.all().rbegin());
     has_drawn_ |= is_drawn(step, load_);
     has_literal_ |= is_literal(step, load_) && step.has("value");
     drops_value_ |= is_drawn(step, load_) && step.has("value");
-    expects_result_ |= step.has("returns") || (step.verb == "cas" && step.has("expect"));
+    expects_result_ |= step.has("returns") || (step.verb == Verb::cas && step.has("expect"));
     if (drops_value_ && expects_result_) {
       return fmt::format(
           "the workload {} chooses the values of 'write', so no result can be expected; call one "
@@ -69,12 +69,12 @@ class DryRun {
         expects_result_ || (has_literal_ && parts_.workload->object() != "register");
     if (has_drawn_ && needs_own_key && target_.has_one_key && !parts_.api)
       return "target.json has 'one_key', so the workload's own operations would spoil these values";
-    if (step.verb == "trap" && !cast_.all().empty()) cast_.name_struck(*cast_.all().rbegin());
+    if (step.verb == Verb::trap && !cast_.all().empty()) cast_.name_struck(*cast_.all().rbegin());
     if (is_about_messages(step)) return check_messages(step, *roles);
-    if (step.verb == "expect") return check_wait(step);
-    if (step.verb == "compare") return is_lenient_ ? "" : check_comparison(step);
+    if (step.verb == Verb::expect) return check_wait(step);
+    if (step.verb == Verb::compare) return is_lenient_ ? "" : check_comparison(step);
     if (is_fault) return check_fault(step, *roles);
-    return is_wait ? check_wait(step) : kind == Verb::Kind::operation ? check_call(step) : "";
+    return is_wait ? check_wait(step) : kind == VerbForm::Kind::operation ? check_call(step) : "";
   }
 
   const std::string& lacking_field() const { return lacking_field_; }
@@ -107,7 +107,7 @@ class DryRun {
 
   std::string check_api_call(const Step& step) {
     if (step.has("returns")) return "the workload api has no 'returns'; it compares the answers";
-    if (step.verb != "call") return "";
+    if (step.verb != Verb::call) return "";
     for (const std::string& label : labels_used_in(plain_text(step.get("with")))) {
       if (!labels_.contains(label)) return fmt::format("no earlier call has 'as: {}'", label);
     }
@@ -118,9 +118,9 @@ class DryRun {
   std::string check_messages(const Step& step, const Roles& roles) {
     if (!parts_.has(kStartMessages)) return "the step needs the nemesis 'message'";
     if (plan_.nodes == 1) return "a single node sends no messages to other nodes";
-    const bool steers = is_among(step.verb, "stand elect");
+    const bool steers = step.verb.is_among({Verb::stand, Verb::elect});
     if (steers && roles.at("nodes").front().size() > 1)
-      return fmt::format("'{}' takes one node", step.verb);
+      return fmt::format("'{}' takes one node", step.verb.word());
     if (has_readable_protocol(target_, plan_)) return "";
     const auto unreadable = [this] {
       if (target_.protocol == nullptr) return lacks("protocol");
@@ -145,14 +145,14 @@ class DryRun {
     if (!is_literal(step, load_)) {
       std::vector<std::string> known;
       for (const Symbol f : parts_.workload->functions()) known.push_back(f.name());
-      for (const Verb& verb : verbs()) known.emplace_back(verb.name);
-      if (is_among(step.verb, "wait sleep"))
-        return fmt::format("there is no step '{}'; did you mean 'await'?", step.verb);
-      if (step.verb == "release")
+      for (const VerbForm& verb : verbs()) known.emplace_back(verb.name);
+      if (step.verb.is_among({Verb::wait, Verb::sleep}))
+        return fmt::format("there is no step '{}'; did you mean 'await'?", step.verb.word());
+      if (step.verb == Verb::release)
         return "'release' is a function of locks; 'allow' lets messages through";
-      if (!is_among(step.verb, "read write writes load")) {
+      if (!step.verb.is_among({Verb::read, Verb::write, Verb::writes, Verb::load})) {
         return fmt::format("'{}' is neither a step nor a function of the workload {}; {}",
-                           step.verb, plan_.workload, suggestion(step.verb, known));
+                           step.verb.word(), plan_.workload, suggestion(step.verb.word(), known));
       }
       if (!step.has("key") && !step.has("returns")) return "";
       return fmt::format(
@@ -169,25 +169,25 @@ class DryRun {
     const Op op = invocation(function_of(step, load_), step.get("value"), 0);
     const kv::Function* const function = kv::find_function(object, op.f.name());
     if (function == nullptr || kv::command_of(object, op)) return "";
-    return fmt::format("'{}' cannot take {}; expected {}", step.verb, op.value.to_string(),
+    return fmt::format("'{}' cannot take {}; expected {}", step.verb.word(), op.value.to_string(),
                        function->arguments == 1 ? "a whole number" : "a list, as a history has it");
   }
 
   std::string check_fault(const Step& step, const Roles& roles) {
     const std::string name = plain_text(step.get("name", step.get("function")));
-    if (step.verb == "fault" && std::ranges::count(target_.own_faults, name) == 0)
+    if (step.verb == Verb::fault && std::ranges::count(target_.own_faults, name) == 0)
       return fmt::format("the target has no fault '{}' of its own; {}", name,
                          suggestion(name, target_.own_faults));
     if (!drawn_kind_of(step).empty()) return "";
-    if (step.verb == "nemesis" && fault_kind_of(Symbol::of(name)) == nullptr)
+    if (step.verb == Verb::nemesis && fault_kind_of(Symbol::of(name)) == nullptr)
       return fmt::format("no nemesis has the function '{}'", name);
     if (verb_of(step).function == kLag && roles.at("nodes").front().size() > 1)
       return "only one node can lag at a time";
     if (step.has("via") && roles.at("via").front().size() > 1) return "'via' takes one node here";
     if (!is_available(step, parts_)) {
-      if (step.verb == "demote" && target_.folder.empty())
+      if (step.verb == Verb::demote && target_.folder.empty())
         return "Faultline cannot make learners of this target's nodes";
-      if (step.verb == "demote") return lacks("members.add_learner");
+      if (step.verb == Verb::demote) return lacks("members.add_learner");
       return lacks("members." + std::string(verb_of(step).change));
     }
     // Each item of a list is a choice of the seed.
@@ -198,9 +198,9 @@ class DryRun {
       Step one = step;
       for (Field& field : one.fields) field.value = field.name == "fault" ? fault : field.value;
       const std::vector<Op> ops = ops_of(one, roles, cast_, parts_, rng_);
-      if (ops.empty() && step.verb == "maintain")
+      if (ops.empty() && step.verb == Verb::maintain)
         return lacks("faults") + " for an operator that are on by default";
-      if (ops.empty() && step.verb == "packet" && plan_.nodes == 1)
+      if (ops.empty() && step.verb == Verb::packet && plan_.nodes == 1)
         return "a single node has no links to other nodes; name 'clients' as one end";
       for (const Op& op : ops) {
         if (std::string why = parts_.objection(op); !why.empty()) return why;

@@ -20,11 +20,11 @@ namespace faultline {
 namespace scenario {
 
 std::vector<std::string> nemeses_of(const Step& step, const TargetEntry& target, const Pool& pool) {
-  if (step.verb == "fault") return {plain_text(step.get("name"))};
+  if (step.verb == scenario::Verb::fault) return {plain_text(step.get("name"))};
   std::vector<std::string> names = words_of(verb_of(step).nemesis);
   if (!place_of(plain_text(step.get("at"))).empty()) names.emplace_back(kHoldNemesis);
-  if (step.verb == "await" && is_about_messages(step)) names.emplace_back(kMessageNemesis);
-  if (step.verb == "nemesis") {
+  if (step.verb == scenario::Verb::await && is_about_messages(step)) names.emplace_back(kMessageNemesis);
+  if (step.verb == scenario::Verb::nemesis) {
     const FaultKind* const kind = fault_kind_of(Symbol::of(plain_text(step.get("function"))));
     if (kind != nullptr) names.emplace_back(kind->name);
     if (!drawn_kind_of(step).empty()) names.push_back(drawn_kind_of(step));
@@ -32,7 +32,7 @@ std::vector<std::string> nemeses_of(const Step& step, const TargetEntry& target,
   for (const Pool::Nemesis& one : pool.nemeses) {
     const bool is_of_operator =
         one.is_upkeep || std::ranges::count(target.own_faults, one.name) > 0;
-    if (step.verb == "maintain" && is_of_operator) names.push_back(one.name);
+    if (step.verb == scenario::Verb::maintain && is_of_operator) names.push_back(one.name);
   }
   return names;
 }
@@ -41,7 +41,7 @@ namespace {
 
 bool has_load_before_strike(const std::vector<Step>& steps) {
   return std::ranges::any_of(steps, [](const Step& step) {
-    return step.verb == "load" || (step.verb != "trap" && has_load_before_strike(step.steps));
+    return step.verb == scenario::Verb::load || (step.verb != scenario::Verb::trap && has_load_before_strike(step.steps));
   });
 }
 
@@ -66,14 +66,14 @@ std::int64_t open_ops_of(const std::vector<Step>& steps, std::int64_t& left_open
   constexpr std::int64_t kMaxClients = 50;
   std::int64_t most = left_open;
   for (const Step& step : steps) {
-    const bool is_call = is_among(step.verb, "writes read");
+    const bool is_call = step.verb.is_among({scenario::Verb::writes, scenario::Verb::read});
     const std::int64_t count =
-        is_call ? count_in(step.get("count", step.verb == "writes" ? 3 : 1))->max : 0;
+        is_call ? count_in(step.get("count", step.verb == scenario::Verb::writes ? 3 : 1))->max : 0;
     if (step.has("expect")) most = std::max(most, left_open + count);
     if (!waits_for_outcome(step)) left_open += count;
     const std::int64_t before = left_open;
-    if (step.verb != "trap") most = std::max(most, open_ops_of(step.steps, left_open));
-    if (step.verb == "repeat")
+    if (step.verb != scenario::Verb::trap) most = std::max(most, open_ops_of(step.steps, left_open));
+    if (step.verb == scenario::Verb::repeat)
       left_open += (left_open - before) * (count_in(step.get("times"))->max - 1);
     left_open = std::min(left_open, kMaxClients);
   }
@@ -117,10 +117,10 @@ Result<void> fit_to_scenario(const TargetEntry& target, const Pool& pool, TestPl
   for (const scenario::Step* step : all_steps(read->steps)) {
     for (std::string& name : scenario::nemeses_of(*step, target, pool))
       names.insert(std::move(name));
-    has_load |= step->verb == "load";
-    has_snapshots |= step->verb == "await" && step->has("snapshot");
+    has_load |= step->verb == scenario::Verb::load;
+    has_snapshots |= step->verb == scenario::Verb::await && step->has("snapshot");
   }
-  if (plan.survey || std::ranges::count(read->steps, "trap", &scenario::Step::verb) > 0) {
+  if (plan.survey || std::ranges::count(read->steps, scenario::Verb::trap, &scenario::Step::verb) > 0) {
     scenario::fit_to_trap(*read, given, plan, names);
     given.emplace("--gentle-kills");
     cuts_power |= pool.loses_writes;

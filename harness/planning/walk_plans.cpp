@@ -14,6 +14,7 @@
 #include "harness/planning/assembly.hpp"
 #include "harness/planning/scenario_plans.hpp"
 #include "harness/scenario/random/walk.hpp"
+#include "harness/scenario/scenario_reader.hpp"
 
 namespace faultline {
 namespace {
@@ -116,7 +117,7 @@ Result<void> add_walk(const TargetEntry& target, const Pool& pool, Fields given,
         "--walk: each node needs its clients, so --concurrency must be a multiple of {}", nodes)};
   }
   const Fields typed = given;
-  plan.scenario = to_yaml(draw_walk(setup_of_walk(target, pool, typed, plan),
+  plan.scenario = as_steps(draw_walk(setup_of_walk(target, pool, typed, plan),
                                     stream_of(plan, kWalkName).split("steps")));
   plan.scenario_name = kWalkName;
   const bool is_crowded = has_crowd(plan);

@@ -58,7 +58,7 @@ PlanOptions with_options_of(const Scenario& file, const std::string& name, PlanO
   }
   for (const scenario::Field& option : file.options) {
     if (std::ranges::count(known, option.name) == 0) {
-      const bool is_step = !scenario::verb_of({option.name}).name.empty();
+      const bool is_step = !scenario::verb_of({scenario::Verb(option.name)}).name.empty();
       refuse_at(name, option.position,
                 fmt::format(
                     "a scenario has no field '{}'; {}", printable(option.name),
@@ -137,11 +137,11 @@ bool has_known_bugs_in_api(const TestPlan& plan) {
          });
 }
 
-// Only the scenarios of the workload `api` name their workload. Unless the user asks for it, `all`
-// leaves them out on nodes that others own, and in a test that known bugs would fail every time.
+// Unless the user asks for the workload `api`, `all` leaves its scenarios out
+// on nodes that others own, and in a test that known bugs would fail every time.
 // Those with a twin need a target that promises a linearizable API.
 bool is_for_other_workload(const Scenario& file, const PlanOptions& typed, bool is_search) {
-  if (std::ranges::count(file.options, "workload", &scenario::Field::name) == 0) return false;
+  if (!is_of_api(file)) return false;
   TestPlan plan = with_options_of({.steps = file.steps}, "all", typed).plan();
   const bool is_open = !typed.given().contains("--workload") && !has_foreign_nodes(plan);
   const Result<TargetEntry> target = find_target(plan.target);
@@ -190,6 +190,7 @@ std::vector<NamedTest> catalogue_tests(const PlanOptions& typed, bool is_search)
     if (!plan && file.options.empty()) throw UsageError(plan.error().message);
     NamedTest& test = tests.emplace_back(
         named_test(name, {options, {.plan = plan ? *plan : TestPlan(), .random = true}}));
+    test.is_of_api = is_of_api(file);
     if (!plan) {
       test.why_skipped = plan.error().message;
     } else {

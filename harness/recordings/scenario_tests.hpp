@@ -29,6 +29,7 @@ struct NamedTest {
   std::function<TestPlan(std::uint64_t)> plan_of = nullptr;
   std::string why_skipped = {};
   std::string lacking_field = {};  // See StepObstacle.
+  bool is_of_api = false;
 };
 NamedTest named_test(const std::string& name, const ScenarioTest& opened);
 

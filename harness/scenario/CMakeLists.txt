@@ -45,6 +45,7 @@ faultline_library(faultline_scenario COLD SOURCES
   scripted_run.cpp
   step_checks.cpp
   survey.cpp
+  verb.cpp
   LINK faultline_checkers faultline_run faultline_yaml)
 target_sources(faultline_scenario PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/shipped_files.cpp)
 # With -O1, g++ 12 takes the frames of Asio's coroutines for a mismatch of new and delete.

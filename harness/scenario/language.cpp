@@ -57,12 +57,12 @@ Duration read_time(std::string_view text) {
 }
 
 // Returns the steps of the faults whose value is a list of nodes.
-std::vector<Verb> verbs_of_node_faults() {
-  std::vector<Verb> all;
+std::vector<VerbForm> verbs_of_node_faults() {
+  std::vector<VerbForm> all;
   for (const FaultKind& kind : fault_kinds()) {
     const auto add = [&](const FaultFunction& function) {
       if (function.step.empty()) return;
-      all.push_back({function.step, Verb::Kind::fault,
+      all.push_back({function.step, VerbForm::Kind::fault,
                      function.has(FaultFunction::has_settings) ? "nodes! fault!" : "nodes!",
                      kind.name, function.f});
     };
@@ -72,10 +72,10 @@ std::vector<Verb> verbs_of_node_faults() {
   return all;
 }
 
-std::vector<Verb> all_verbs() {
-  using enum Verb::Kind;
+std::vector<VerbForm> all_verbs() {
+  using enum VerbForm::Kind;
   constexpr std::string_view kOfChange = "nodes! via expect wait";
-  std::vector<Verb> all{
+  std::vector<VerbForm> all{
       {"steps", group, ""},
       {"repeat", group, "times!"},
       {"beside", group, ""},
@@ -120,31 +120,31 @@ std::vector<Verb> all_verbs() {
       {"recover", heal, "nodes"},
       {"heal", heal, "nodes"},
   };
-  const std::vector<Verb> on_nodes = verbs_of_node_faults();
-  all.insert(std::ranges::find(all, fault, &Verb::kind), on_nodes.begin(), on_nodes.end());
+  const std::vector<VerbForm> on_nodes = verbs_of_node_faults();
+  all.insert(std::ranges::find(all, fault, &VerbForm::kind), on_nodes.begin(), on_nodes.end());
   return all;
 }
 
 }  // namespace
 
-std::span<const Verb> verbs() {
-  static const std::vector<Verb> kVerbs = all_verbs();
+std::span<const VerbForm> verbs() {
+  static const std::vector<VerbForm> kVerbs = all_verbs();
   return kVerbs;
 }
 
-const Verb& verb_of(const Step& step) {
-  static const Verb kFunction{"", Verb::Kind::operation, "value key via expect returns"};
-  static const Verb kCall{"", Verb::Kind::operation, "value with as key via expect returns"};
-  if (step.verb == "call") return kCall;
-  const auto found = std::ranges::find(verbs(), step.verb, &Verb::name);
+const VerbForm& verb_of(const Step& step) {
+  static const VerbForm kFunction{"", VerbForm::Kind::operation, "value key via expect returns"};
+  static const VerbForm kCall{"", VerbForm::Kind::operation, "value with as key via expect returns"};
+  if (step.verb == Verb::call) return kCall;
+  const auto found = std::ranges::find(verbs(), step.verb.word(), &VerbForm::name);
   return found == verbs().end() ? kFunction : *found;
 }
 
-std::string Verb::main_field() const {
+std::string VerbForm::main_field() const {
   return std::string(fields.substr(0, fields.find_first_of("! ")));
 }
 
-std::vector<std::string> Verb::field_names() const {
+std::vector<std::string> VerbForm::field_names() const {
   std::string names(fields);
   std::erase(names, '!');
   return words_of(names);
@@ -185,7 +185,7 @@ std::string with_words_replaced(const std::string& text,
 }
 
 bool names_nodes(const Step& step, const Field& field) {
-  if (step.verb == "name") return true;
+  if (step.verb == Verb::name) return true;
   return is_among(field.name,
                   "nodes via between from to leader new-leader ready caught-up snapshot");
 }
@@ -200,8 +200,13 @@ bool mentions(const Step& step, std::string_view roles) {
 
 bool has_twin(const Scenario& scenario) {
   return std::ranges::any_of(all_steps(scenario.steps), [](const Step* step) {
-    return step->verb == "compare" && step->get("across") == Value(kTwinOccasion);
+    return step->verb == Verb::compare && step->get("across") == Value(kTwinOccasion);
   });
+}
+
+bool is_of_api(const Scenario& file) {
+  const auto workload = std::ranges::find(file.options, "workload", &Field::name);
+  return workload != file.options.end() && plain_text(workload->value) == kApiWorkload;
 }
 
 bool waits_for_outcome(const Step& step) {

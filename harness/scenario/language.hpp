@@ -16,7 +16,7 @@
 
 namespace faultline::scenario {
 
-struct Verb {
+struct VerbForm {
   enum class Kind : std::uint8_t {
     group,      // It has steps of its own.
     control,    // `name`, `await` and `expect`
@@ -38,9 +38,9 @@ struct Verb {
   std::vector<std::string> field_names() const;
 };
 
-std::span<const Verb> verbs();
-// A word that is not in the table is a function of the workload. Its Verb has no name.
-const Verb& verb_of(const Step& step);
+std::span<const VerbForm> verbs();
+// A word that is not in the table is a function of the workload. Its VerbForm has no name.
+const VerbForm& verb_of(const Step& step);
 
 // `await` has exactly one of these fields.
 inline constexpr std::string_view kConditions =
@@ -67,6 +67,8 @@ bool names_nodes(const Step& step, const Field& field);
 bool mentions(const Step& step, std::string_view roles);
 // Returns whether a step is `compare: twin`.
 bool has_twin(const Scenario& scenario);
+// Returns whether the file asks for the workload `api`.
+bool is_of_api(const Scenario& file);
 // Returns false if the step has `wait: off`.
 bool waits_for_outcome(const Step& step);
 // Returns "did you mean 'x'?", or else a list of the words.

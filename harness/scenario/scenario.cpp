@@ -39,7 +39,7 @@ std::string yaml_of(const Value& value, bool has_numbers = true) {
 }
 
 bool is_api_call(const Step& step) {
-  return step.verb == "call" && (step.has("with") || step.has("as"));
+  return step.verb == Verb::call && (step.has("with") || step.has("as"));
 }
 
 std::string text_of_call(const Step& step, const std::string& separator) {
@@ -92,15 +92,15 @@ std::string plain_text(const Value& value) {
 }
 
 std::string to_string(const Step& step) {
-  std::string verb = yaml_of(step.verb);
+  std::string verb = yaml_of(step.verb.word());
   if (step.fields.empty()) return verb;
   if (is_api_call(step)) return "{" + text_of_call(step, ", ") + "}";
   if (const Field& only = step.fields.front(); step.fields.size() == 1) {
-    if (step.verb == "read" && only.name == "via" && only.value == Value("all"))
+    if (step.verb == Verb::read && only.name == "via" && only.value == Value("all"))
       return "read: everywhere";
-    if (only.name == verb_of(step).main_field() && step.verb != "read")
+    if (only.name == verb_of(step).main_field() && step.verb != Verb::read)
       return verb + ": " + yaml_of(only.value);
-    if (step.verb == "await" && only.value.is_nothing()) return verb + ": " + only.name;
+    if (step.verb == Verb::await && only.value.is_nothing()) return verb + ": " + only.name;
   }
   std::vector<std::string> fields;
   for (const Field& field : step.fields) {

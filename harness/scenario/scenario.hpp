@@ -10,6 +10,7 @@
 
 #include "harness/core/result.hpp"
 #include "harness/core/value.hpp"
+#include "harness/scenario/verb.hpp"
 
 namespace faultline::scenario {
 
@@ -26,7 +27,7 @@ struct Field {
 };
 
 struct Step {
-  std::string verb;
+  Verb verb;
   std::vector<Field> fields = {};  // `kill: leader` has the one field "nodes".
   std::vector<Step> steps = {};
   Position position = {};

@@ -37,15 +37,15 @@ Value value_in(const YamlNode& node) {
   return items;
 }
 
-bool takes_steps(const Verb& verb) {
-  return verb.kind == Verb::Kind::group || verb.name == "trap";
+bool takes_steps(const VerbForm& verb) {
+  return verb.kind == VerbForm::Kind::group || verb.name == "trap";
 }
 
 // A trap waits for the rest of the scenario, and an environment has only one.
 void check_traps(const std::vector<Step>& steps) {
-  const auto first = std::ranges::find(steps, "trap", &Step::verb);
+  const auto first = std::ranges::find(steps, Verb::trap, &Step::verb);
   for (const Step* step : all_steps(steps)) {
-    if (step->verb == "trap" && (first == steps.end() || step != &*first))
+    if (step->verb == Verb::trap && (first == steps.end() || step != &*first))
       refuse(step->position, "a scenario has at most one trap, and not inside of another step");
   }
 }
@@ -54,7 +54,7 @@ void check_traps(const std::vector<Step>& steps) {
 // most of the others as its fields.
 const YamlNode& verb_among(const YamlNode& map) {
   const auto fitting = [&map](const YamlNode& key) {
-    const Verb& verb = verb_of({key.key});
+    const VerbForm& verb = verb_of({Verb(key.key)});
     int count = 0;
     for (const std::string& field : verb.field_names())
       count += field != key.key && map.has(field) ? 1 : 0;
@@ -69,7 +69,7 @@ const YamlNode& verb_among(const YamlNode& map) {
 std::int64_t length_of(const std::vector<Step>& steps) {
   std::int64_t length = 0;
   for (const Step& step : steps) {
-    const std::int64_t times = step.verb == "repeat" ? count_in(step.get("times"))->max : 1;
+    const std::int64_t times = step.verb == Verb::repeat ? count_in(step.get("times"))->max : 1;
     length = std::min(length + 1 + times * length_of(step.steps), kMaxCount + 1);
   }
   return length;
@@ -163,20 +163,20 @@ class ScenarioReader {
   }
 
   Step read_step(const YamlNode& node) {
-    Step step{.verb = node.text, .position = position_of(node)};
-    if (node.is_list()) return {"steps", {}, read_steps(node), step.position};
+    Step step{.verb = Verb(node.text), .position = position_of(node)};
+    if (node.is_list()) return {Verb::steps, {}, read_steps(node), step.position};
     if (!node.children.empty()) {
       const YamlNode& head = verb_among(node);
-      step.verb = head.key;
+      step.verb = Verb(head.key);
       read_argument(head, step);
       for (const YamlNode& other : node.children) {
         if (&other == &head) continue;
-        if (step.verb == "name")
+        if (step.verb == Verb::name)
           refuse(position_of(other), "indent this name further, or begin a new step with '- '");
         add_field(other, step);
       }
     }
-    if (step.verb.empty() || step.verb.find_first_of(" :") != std::string::npos) {
+    if (step.verb.word().empty() || step.verb.word().find_first_of(" :") != std::string::npos) {
       refuse(step.position, "expected a step with a colon and a blank, as in 'kill: leader'");
     }
     check(step);
@@ -184,15 +184,15 @@ class ScenarioReader {
   }
 
   void read_argument(const YamlNode& node, Step& step) {
-    const Verb& verb = verb_of(step);
+    const VerbForm& verb = verb_of(step);
     if (node.is_null()) return;
     if (node.is_map()) {
       for (const YamlNode& child : node.children) add_field(child, step);
-    } else if (step.verb == "name") {
+    } else if (step.verb == Verb::name) {
       refuse(position_of(node), "expected names with their roles, as in 'name: {old: leader}'");
-    } else if (verb.kind == Verb::Kind::group && (node.is_list() || verb.fields.empty())) {
+    } else if (verb.kind == VerbForm::Kind::group && (node.is_list() || verb.fields.empty())) {
       step.steps = read_steps(node);
-    } else if (step.verb == "await" && node.is_scalar() && node.text[0] > '9') {
+    } else if (step.verb == Verb::await && node.is_scalar() && node.text[0] > '9') {
       if (!is_among(node.text, kConditions)) {
         refuse(position_of(node), fmt::format("'await' cannot wait for '{}'; {}", node.text,
                                               suggestion(node.text, words_of(kConditions))));
@@ -206,24 +206,24 @@ class ScenarioReader {
   void add_field(const YamlNode& node, Step& step) {
     if (node.key == "steps" && takes_steps(verb_of(step)) && step.steps.empty()) {
       const std::vector<std::string> outer = roles_;
-      if (step.verb == "trap") add_roles(kRolesOfSequel);
+      if (step.verb == Verb::trap) add_roles(kRolesOfSequel);
       step.steps = read_steps(node);
-      if (step.verb == "trap") roles_ = outer;
+      if (step.verb == Verb::trap) roles_ = outer;
       return;
     }
     if (step.has(node.key)) refuse(position_of(node), fmt::format("'{}' is given twice", node.key));
     if (step.fields.size() > kMaxNames) refuse(position_of(node), "the step has too many fields");
-    const bool is_json = step.verb == "call" && node.key == "with";
+    const bool is_json = step.verb == Verb::call && node.key == "with";
     step.fields.push_back(
         {node.key, is_json ? arguments_as_json(node) : value_in(node), position_of(node)});
   }
 
   void check(Step& step) {
     for (Field& field : step.fields) {
-      if (step.verb != "name") check_is_known(step, field);
+      if (step.verb != Verb::name) check_is_known(step, field);
       if (field.name == "via" && field.value == Value("everywhere")) field.value = "all";
       if (names_nodes(step, field)) check_nodes(step, field);
-      step.verb == "name" ? add_name(field) : check_value(field);
+      step.verb == Verb::name ? add_name(field) : check_value(field);
     }
     check_fields(step);
   }
@@ -232,39 +232,39 @@ class ScenarioReader {
     const std::vector<std::string> known = verb_of(step).field_names();
     if (std::ranges::count(known, field.name) > 0) return;
     std::vector<std::string> names;
-    for (const Verb& verb : verbs()) names.emplace_back(verb.name);
-    const auto has_it = [&](const Verb& verb) {
+    for (const VerbForm& verb : verbs()) names.emplace_back(verb.name);
+    const auto has_it = [&](const VerbForm& verb) {
       return field.name == "steps" || std::ranges::count(verb.field_names(), field.name) > 0;
     };
-    if (step.verb == "release" && is_among(field.name, "message between from to"))
+    if (step.verb == Verb::release && is_among(field.name, "message between from to"))
       refuse(step.position, "'release' is a function of locks; 'allow' lets messages through");
     // The mistake is more likely in the verb, as in "awiat: {ready: old}".
-    if (verb_of(step).name.empty() && step.verb != "write" &&
+    if (verb_of(step).name.empty() && step.verb != Verb::write &&
         std::ranges::any_of(verbs(), has_it)) {
-      refuse(step.position, fmt::format("there is no step '{}' with a field '{}'; {}", step.verb,
-                                        field.name, suggestion(step.verb, names)));
+      refuse(step.position, fmt::format("there is no step '{}' with a field '{}'; {}", step.verb.word(),
+                                        field.name, suggestion(step.verb.word(), names)));
     }
     refuse(field.position,
-           fmt::format("'{}' has no field '{}'; {}", step.verb, field.name,
+           fmt::format("'{}' has no field '{}'; {}", step.verb.word(), field.name,
                        std::ranges::count(names, field.name) > 0 ? "a new step begins with '- '"
                                                                  : suggestion(field.name, known)));
   }
 
   void check_nodes(const Step& step, const Field& field) const {
     const std::vector<std::string> words = words_of(plain_text(field.value));
-    if (step.verb == "await" && field.value.is_nothing() && !is_among(field.name, "from to"))
+    if (step.verb == Verb::await && field.value.is_nothing() && !is_among(field.name, "from to"))
       return;
     if (words.empty() || words.front() == "except" || words.back() == "except") {
       refuse(field.position, "expected nodes, as in 'leader' or 'all except leader'");
     }
-    if (step.verb == "read" && field.value.is_integer())
+    if (step.verb == Verb::read && field.value.is_integer())
       refuse(field.position, "expected nodes; a number belongs to the field 'returns' or 'key'");
-    const bool has_links = is_among(step.verb, "partition cut connect packet");
+    const bool has_links = step.verb.is_among({Verb::partition, Verb::cut, Verb::connect, Verb::packet});
     const bool has_ends = is_among(field.name, "between from to");
     for (const std::string& word : words) {
-      if (word == "clients" && has_ends && !has_links && step.verb != "name")
+      if (word == "clients" && has_ends && !has_links && step.verb != Verb::name)
         refuse(field.position, "this step is about messages between nodes; 'cut' takes clients");
-      if (word == "others" && !has_ends && step.verb != "name")
+      if (word == "others" && !has_ends && step.verb != Verb::name)
         refuse(field.position, "this step names no other nodes; write 'all except NAME'");
       if (word == "except" || (word == "clients" && has_links) || node_named(word)) continue;
       if (std::ranges::count(roles_, word) > 0) continue;
@@ -308,6 +308,11 @@ Result<Scenario> read_scenario(std::string_view text, Dialect dialect) {
 struct ReadSteps {
   Result<Scenario> scenario;
 };
+
+Steps as_steps(Scenario scenario) {
+  return {std::make_shared<const ReadSteps>(ReadSteps{std::move(scenario)}),
+          [](const ReadSteps& steps) { return to_yaml(*steps.scenario); }};
+}
 
 const Result<Scenario>& steps_of(const TestPlan& plan) {
   const auto read = [](std::string_view yaml) {

@@ -15,6 +15,8 @@ enum class Dialect : std::uint8_t { user, sequel };
 // The text is YAML or JSON in UTF-8. The error names the first mistake, as mistake_at() does.
 Result<Scenario> read_scenario(std::string_view text, Dialect dialect = Dialect::user);
 
+// The scenario must be one that the reader has made, since it is not checked again.
+Steps as_steps(Scenario scenario);
 // Returns the scenario or the walk of the plan. It lives as long as the plan's steps do.
 const Result<Scenario>& steps_of(const TestPlan& plan);
 // Returns the situations that the plan's scenario is for.

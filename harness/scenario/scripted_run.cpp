@@ -84,7 +84,7 @@ class ScriptedRun final : public Director {
       surveyor_->include_places();
     for (std::size_t i = 0; i < scenario().steps.size(); ++i) {
       const Step& step = scenario().steps[i];
-      if (step.verb == "trap") trap_ = &step;
+      if (step.verb == Verb::trap) trap_ = &step;
       if (is_surveyed()) surveyor_->begin_step(i + 1, stage_.now(), player_.cast());
       const bool has_happened = co_await player_.play_next(step);
       end_surveyed_step();
@@ -123,7 +123,7 @@ class ScriptedRun final : public Director {
   Player sequel_player_{setup_, sequel_stage_, setup_.plan.time_limit, &load_};
   std::optional<Surveyor> surveyor_;
   const Step* trap_ = nullptr;
-  const Step last_write_{"trap", {}, {{"heal"}, {"writes", {{"count", 1}}}}};
+  const Step last_write_{Verb::trap, {}, {{Verb::heal}, {Verb::writes, {{"count", 1}}}}};
   bool is_in_strike_ = false;  // The next event is the completion of the trap's strike.
   bool has_sequel_ = false;    // The trap has snapped, and has steps of its own.
   bool is_in_sequel_ = false;

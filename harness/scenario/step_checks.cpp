@@ -17,7 +17,7 @@ namespace {
 
 void need(const Step& step, std::string_view field) {
   if (!step.get(field).is_nothing()) return;
-  refuse(step.position, fmt::format("'{}' needs the field '{}'", step.verb, field));
+  refuse(step.position, fmt::format("'{}' needs the field '{}'", step.verb.word(), field));
 }
 
 // Refuses a field that another one would leave without effect.
@@ -41,7 +41,7 @@ void check_links(const Step& step) {
   const bool has_direction = step.has("from") || step.has("to");
   const bool is_good = step.has("between")
                            ? !has_direction && step.get("between").items().size() > 1
-                           : has_direction || !is_among(step.verb, "cut connect");
+                           : has_direction || !step.verb.is_among({Verb::cut, Verb::connect});
   if (!is_good) refuse(step.position, "expected links as [a, b], or as {from: a, to: b}");
 }
 
@@ -73,7 +73,7 @@ void check_wait(Step& step) {
   if (step.has("within") && condition.name == "time")
     refuse(step.position, "a wait for a time has no field 'within'");
   if (condition.name != "writes") return;
-  step.verb = "writes";
+  step.verb = Verb::writes;
   condition.name = "count";
 }
 
@@ -86,9 +86,9 @@ void check_answer(const Step& step) {
 }
 
 void check_expected_failure(const Step& step) {
-  const Verb& verb = verb_of(step);
-  const bool is_event = is_among(step.verb, "await stand elect hand-over") && !step.has("time");
-  if (verb.kind != Verb::Kind::operation && !is_event) {
+  const VerbForm& verb = verb_of(step);
+  const bool is_event = step.verb.is_among({Verb::await, Verb::stand, Verb::elect, Verb::hand_over}) && !step.has("time");
+  if (verb.kind != VerbForm::Kind::operation && !is_event) {
     refuse(step.position,
            "only an operation, a wait for an event, an election or a handover can expect to fail; "
            "'any' allows it");
@@ -142,21 +142,21 @@ void check_value(const Field& field) {
 }
 
 void check_fields(Step& step) {
-  const Verb& verb = verb_of(step);
+  const VerbForm& verb = verb_of(step);
   for (const std::string& field : verb.field_names()) {
     if (is_among(field + "!", verb.fields)) need(step, field);
   }
-  if (verb.kind == Verb::Kind::group && step.steps.empty()) need(step, "steps");
-  if (step.verb == "strike" && !step.has("aim")) need(step, "at");
-  if (step.verb == "nemesis" && drawn_kind_of(step).empty()) need(step, "function");
-  if (is_among(step.verb, "cut connect packet hold drop allow")) check_links(step);
-  if (step.verb == "expect") check_expectation(step);
-  if (step.verb == "await") check_wait(step);
-  if (step.verb != "name") check_pairs(step);
-  if (step.verb == "allow" && step.has("term") && !numbers_in(step.get("term")))
+  if (verb.kind == VerbForm::Kind::group && step.steps.empty()) need(step, "steps");
+  if (step.verb == Verb::strike && !step.has("aim")) need(step, "at");
+  if (step.verb == Verb::nemesis && drawn_kind_of(step).empty()) need(step, "function");
+  if (step.verb.is_among({Verb::cut, Verb::connect, Verb::packet, Verb::hold, Verb::drop, Verb::allow})) check_links(step);
+  if (step.verb == Verb::expect) check_expectation(step);
+  if (step.verb == Verb::await) check_wait(step);
+  if (step.verb != Verb::name) check_pairs(step);
+  if (step.verb == Verb::allow && step.has("term") && !numbers_in(step.get("term")))
     refuse(step.position, "the term may have risen since the messages were held; leave 'term' out");
-  if (step.verb != "name" && step.has("answer")) check_answer(step);
-  if (step.verb != "name" && step.get("expect") == Value("fail")) check_expected_failure(step);
+  if (step.verb != Verb::name && step.has("answer")) check_answer(step);
+  if (step.verb != Verb::name && step.get("expect") == Value("fail")) check_expected_failure(step);
 }
 
 }  // namespace faultline::scenario

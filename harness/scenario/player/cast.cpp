@@ -100,7 +100,7 @@ Result<Roles> Cast::assign(const Step& step, Rng& rng) {
   std::vector<std::pair<std::string, std::string>> wanted;  // fields, and their roles
   for (const Field& field : step.fields) {
     if (!names_nodes(step, field) || field.value.is_nothing()) continue;
-    const bool has_groups = field.name == "between" && step.verb != "name";
+    const bool has_groups = field.name == "between" && step.verb != Verb::name;
     for (const Value& group : has_groups ? field.value.items() : Value::List{field.value})
       wanted.emplace_back(field.name, plain_text(group));
   }
@@ -117,7 +117,7 @@ Result<Roles> Cast::assign(const Step& step, Rng& rng) {
     const NodeSet nodes = find(text, is_among(text, "all followers") ? none : mentioned, rng);
     if (text == "followers" && mentions(step, "others")) mentioned.merge(none);
     if (nodes.empty()) return Error{fmt::format("no node is left for '{}'", text)};
-    if (step.verb == "name") names_[field] = nodes;
+    if (step.verb == Verb::name) names_[field] = nodes;
     roles[field].push_back(nodes);
   }
   return roles;

@@ -50,8 +50,8 @@ bool is_answered(const Op& done) {
 
 Symbol function_of(const Step& step, const Load& load) {
   static const Symbol kAdd = Symbol::of("add");
-  const bool adds = step.verb == "write" && !load.has(f::kWrite) && load.has_keys();
-  return adds ? kAdd : Symbol::of(step.verb);
+  const bool adds = step.verb == Verb::write && !load.has(f::kWrite) && load.has_keys();
+  return adds ? kAdd : Symbol::of(step.verb.word());
 }
 
 Op api_call_of(const Step& step) {
@@ -60,15 +60,15 @@ Op api_call_of(const Step& step) {
 }
 
 bool is_literal(const Step& step, const Load& load) {
-  if (verb_of(step).kind != Verb::Kind::operation || is_among(step.verb, "writes load"))
+  if (verb_of(step).kind != VerbForm::Kind::operation || step.verb.is_among({Verb::writes, Verb::load}))
     return false;
-  return load.has(function_of(step, load)) && (step.verb != "write" || step.has("value"));
+  return load.has(function_of(step, load)) && (step.verb != Verb::write || step.has("value"));
 }
 
 bool is_drawn(const Step& step, const Load& load) {
-  return step.verb == "await"
+  return step.verb == Verb::await
              ? step.has("snapshot")
-             : verb_of(step).kind == Verb::Kind::operation && !is_literal(step, load);
+             : verb_of(step).kind == VerbForm::Kind::operation && !is_literal(step, load);
 }
 
 // If none of the nodes has clients, as behind a proxy, it returns all nodes that have some.
@@ -88,21 +88,21 @@ NodeId Player::usual_node() const {
 
 // A twin can judge any read. Without one, a read of the workload `api` only asks a node to serve.
 bool Player::reads_latest_writes(const Step& step) const {
-  return setup_.parts.api && needs_.has_twin && step.verb == "read";
+  return setup_.parts.api && needs_.has_twin && step.verb == Verb::read;
 }
 
 // Returns the operations that the step has for each node. The workload draws those that are
 // nullopt.
 std::vector<std::optional<Op>> Player::calls_of(const Step& step) {
   if (!is_literal(step, *load_)) {
-    const Value count = step.get("count", step.verb == "writes" ? 3 : 1);
+    const Value count = step.get("count", step.verb == Verb::writes ? 3 : 1);
     std::int64_t ops = count_in(count)->draw(rng_);
     // Two random calls of an API hardly ever meet, so a plain `writes: 2` stands for eight.
-    if (setup_.parts.api && step.verb == "writes" && step.fields.size() <= 1)
+    if (setup_.parts.api && step.verb == Verb::writes && step.fields.size() <= 1)
       ops = std::max(ops, std::min<std::int64_t>(4 * ops, 10));
     return std::vector<std::optional<Op>>(static_cast<std::size_t>(ops));
   }
-  if (setup_.parts.api && step.verb == "call") return {api_call_of(step)};
+  if (setup_.parts.api && step.verb == Verb::call) return {api_call_of(step)};
   if (reads_latest_writes(step)) {
     const std::vector<Op> reads = setup_.parts.api->reads_of_latest_writes(rng_);
     if (!reads.empty()) return {reads.begin(), reads.end()};
@@ -118,7 +118,7 @@ std::vector<std::optional<Op>> Player::calls_of(const Step& step) {
 }
 
 Task<> Player::read_at_start(int clients_of_node) {
-  const Step step{"read"};
+  const Step step{Verb::read};
   const std::optional<Op> read = calls_of(step).front();
   std::vector<Task<Outcome>> reads;
   for (const NodeId node : with_clients({})) {
@@ -135,7 +135,7 @@ Task<Player::Outcome> Player::operate(const Step& step, const Roles& roles, Time
     co_return outcome;
   }
   co_await stage_.sleep(kMoment);
-  if (step.verb == "load") {
+  if (step.verb == Verb::load) {
     load_->set_background(!is_among(plain_text(step.get("state")), "off false"));
     co_return outcome;
   }
@@ -151,7 +151,7 @@ Task<Player::Outcome> Player::operate(const Step& step, const Roles& roles, Time
   }
   const std::vector<std::optional<Op>> calls = calls_of(step);
   const bool must_succeed =
-      !step.has("expect") && !reads_latest_writes(step) && (via.empty() || step.verb == "writes");
+      !step.has("expect") && !reads_latest_writes(step) && (via.empty() || step.verb == Verb::writes);
   // A write finds out by itself when the cluster serves, and shows an outage meanwhile.
   const Duration patience = patience_of(step, begin + kMoment);
   const Duration for_leader = must_succeed && !calls.front() ? 0 : patience;
@@ -202,7 +202,7 @@ Task<Player::Outcome> Player::send(const Step& step, NodeSet via) {
     for (const std::optional<Op>& op : calls) {
       const Stage::Maker make = [&](const Context& context) {
         return op ? load_->place(*op, context, {node})
-                  : load_->draw(context, {node}, step.verb != "read");
+                  : load_->draw(context, {node}, step.verb != Verb::read);
       };
       const bool has_begun = co_await stage_.send(make);
       if (!has_begun) break;
@@ -323,10 +323,10 @@ Task<Player::Outcome> Player::call_served(const Step& step, Op op) {
 Task<Player::Outcome> Player::call_once(const Step& step, std::optional<Op> op, NodeId via,
                                         bool is_first) {
   const NodeSet nodes{via};
-  const bool wants_change = !op && step.verb != "read";
+  const bool wants_change = !op && step.verb != Verb::read;
   // A node has had its chance once it has kept the first reads waiting in vain. The others would
   // only idle through one time-out after another.
-  const bool may_leave_out = setup_.plan.lean && op && !is_first && step.verb == "read" &&
+  const bool may_leave_out = setup_.plan.lean && op && !is_first && step.verb == Verb::read &&
                              !step.has("returns") && !step.has("expect");
   const auto is_in_vain = [&, begin = stage_.now()] {
     return may_leave_out && stage_.now() - begin >= kSecond && unanswering_.contains(via);

@@ -30,7 +30,7 @@ Task<Player::Outcome> Player::steer_election(const Step& step, const Roles& role
   Outcome outcome{false, "it names more than one node"};
   if (favourites.size() != 1) co_return outcome;
   const NodeId node = *favourites.begin();
-  const bool must_win = step.verb == "elect";
+  const bool must_win = step.verb == Verb::elect;
   const Time deadline = stage_.now() + patience_of(step, begin);
   knows_leader_ = false;
   co_await await_leader(0);

@@ -24,7 +24,7 @@ struct FaultStep {
   const Cast& cast;
   const Parts& parts;
   Rng& rng;
-  const Verb& verb = verb_of(step);
+  const VerbForm& verb = verb_of(step);
 
   NodeSet nodes(std::string_view field = "nodes") const {
     const auto found = roles.find(field);
@@ -37,7 +37,7 @@ struct FaultStep {
   Op op(Value value) const { return invocation(verb.function, std::move(value)); }
 
   std::vector<Op> ops() const {
-    if (verb.kind == Verb::Kind::heal) return heals();
+    if (verb.kind == VerbForm::Kind::heal) return heals();
     if (verb.function == kStartPartition) return partition();
     if (verb.function == kStartPacket)
       return links().empty() ? std::vector<Op>()
@@ -45,7 +45,7 @@ struct FaultStep {
     if (verb.function == kStartMessages) return messages();
     if (verb.nemesis == kPointNemesis) return {op(strike())};
     if (verb.function == kCompactStore) return {op(count_in(step.get("keep", 0))->draw(rng))};
-    if (step.verb == "nemesis") return step.has("function") ? raw_op() : drawn_op();
+    if (step.verb == Verb::nemesis) return step.has("function") ? raw_op() : drawn_op();
     if (verb.function.empty()) return commands();
     std::vector<Op> each;
     std::string all;
@@ -80,11 +80,11 @@ struct FaultStep {
     std::vector<NodeSet> groups{nodes(), cast.all()};
     if (step.has("between")) {
       groups = roles.at("between");
-    } else if (step.verb != "isolate") {
+    } else if (step.verb != Verb::isolate) {
       add_links(nodes("from"), nodes("to"), all);
       return all;
     }
-    if (step.verb == "partition") {
+    if (step.verb == Verb::partition) {
       NodeSet rest = cast.all();
       for (const NodeSet& group : groups)
         std::erase_if(rest, [&group](NodeId node) { return group.contains(node); });
@@ -95,7 +95,7 @@ struct FaultStep {
         if (&one != &other) add_links(one, other, all);
       }
     }
-    if (step.verb != "partition") return all;
+    if (step.verb != Verb::partition) return all;
     // A node in two groups is a bridge between them.
     for (const NodeSet& group : groups) {
       std::erase_if(all, [&group](const auto& link) {
@@ -108,14 +108,14 @@ struct FaultStep {
   std::vector<Op> partition() const {
     const LinkSet named = links();
     if (named.empty()) return {};
-    LinkSet cut = step.verb == "partition" ? LinkSet() : cast.cut();
+    LinkSet cut = step.verb == Verb::partition ? LinkSet() : cast.cut();
     cut.insert(named.begin(), named.end());
-    if (step.verb == "connect")
+    if (step.verb == Verb::connect)
       std::erase_if(cut, [&named](const auto& link) { return named.contains(link); });
-    if (step.verb == "connect" && cut == cast.cut()) return {};
-    NodeSet alone = step.verb == "partition" ? NodeSet() : isolated();
-    if (step.verb == "isolate") alone.merge(nodes());
-    for (const auto& [from, to] : step.verb == "connect" ? named : LinkSet()) {
+    if (step.verb == Verb::connect && cut == cast.cut()) return {};
+    NodeSet alone = step.verb == Verb::partition ? NodeSet() : isolated();
+    if (step.verb == Verb::isolate) alone.merge(nodes());
+    for (const auto& [from, to] : step.verb == Verb::connect ? named : LinkSet()) {
       if (from != kClients && to != kClients) alone.erase(from), alone.erase(to);
     }
     return {partition_with(cut, alone)};
@@ -125,12 +125,12 @@ struct FaultStep {
   std::vector<Op> messages() const {
     if (step.has("nodes") || links().empty()) return {};
     RuleList rules = cast.rules();
-    if (step.verb == "allow") {
+    if (step.verb == Verb::allow) {
       rules.allow(selectors_of(step, cast.term()), links());
       if (rules.lasting == cast.rules().lasting) return {};
     } else {
       const std::int64_t count = count_in(step.get("count", 0))->draw(rng);
-      rules.add({step.verb == "drop", selectors_of(step, cast.term()), links(), count});
+      rules.add({step.verb == Verb::drop, selectors_of(step, cast.term()), links(), count});
     }
     return {rules.op()};
   }
@@ -163,8 +163,8 @@ struct FaultStep {
       if (kind == nullptr || is_cure(f)) continue;
       const bool is_upkeep = kind->has(FaultKind::is_own) ? f != kind->strike.f
                                                           : f == kCompactStore || f == kDefragment;
-      if (step.verb == "fault" ? kind->name != plain_text(step.get("name")) : !is_upkeep) continue;
-      if (step.verb == "maintain" && kind->has(FaultKind::is_own)) {
+      if (step.verb == Verb::fault ? kind->name != plain_text(step.get("name")) : !is_upkeep) continue;
+      if (step.verb == Verb::maintain && kind->has(FaultKind::is_own)) {
         for (const NodeId node : nodes()) all.push_back(invocation(f, node_name(node)));
       } else {
         all.push_back(invocation(f, f == kCompactStore ? Value(0) : Value(names_of(nodes()))));
@@ -205,7 +205,7 @@ struct FaultStep {
   }
 
   std::vector<Op> heals() const {
-    if (step.verb == "heal" && !step.has("nodes")) return parts.nemesis->healing();
+    if (step.verb == Verb::heal && !step.has("nodes")) return parts.nemesis->healing();
     std::vector<Op> all;
     for (const Op& due : parts.nemesis->healing()) {
       const bool is_of_cuts = due.f == kStopPartition;
@@ -223,7 +223,7 @@ struct FaultStep {
       return (healed.contains(link.first) || healed.contains(link.second)) &&
              !alone.contains(link.first) && !alone.contains(link.second);
     });
-    if (step.verb != "heal" || (cut == cast.cut() && alone == isolated())) return {};
+    if (step.verb != Verb::heal || (cut == cast.cut() && alone == isolated())) return {};
     return {partition_with(cut, alone)};
   }
 
@@ -265,7 +265,7 @@ struct FaultStep {
 
   bool ends(const NodeHarm& harm) const {
     if (verb.heals) return harm.kind == verb.heals;
-    return step.verb == "heal" || harm.cure == kRecover;
+    return step.verb == Verb::heal || harm.cure == kRecover;
   }
 };
 
@@ -278,9 +278,9 @@ std::vector<Op> ops_of(const Step& step, const Roles& roles, const Cast& cast, c
 
 bool is_available(const Step& step, const Parts& parts) {
   using Change = MembershipPower::Change;
-  const Verb& verb = verb_of(step);
+  const VerbForm& verb = verb_of(step);
   const Symbol function =
-      step.verb == "nemesis" ? Symbol::of(plain_text(step.get("function"))) : verb.function;
+      step.verb == Verb::nemesis ? Symbol::of(plain_text(step.get("function"))) : verb.function;
   if (function.empty()) return true;
   if (!parts.has(function)) return false;
   const Change change = verb.change == "lead"        ? Change::lead

@@ -89,15 +89,15 @@ Task<> Player::await_next_count(Time begin, Time deadline) {
 // A kind of the protocol is spelt right, even if the run has had no such message.
 void Player::note_unknown_kinds(const Scenario& scenario) const {
   for (const Step* step : all_steps(scenario.steps)) {
-    const bool forbids = step->verb == "await" && step->get("expect") == Value("fail");
-    if (!is_among(step->verb, "hold drop") && !forbids) continue;
+    const bool forbids = step->verb == Verb::await && step->get("expect") == Value("fail");
+    if (!step->verb.is_among({Verb::hold, Verb::drop}) && !forbids) continue;
     for (const std::string& kind : kinds_of(*step)) {
       if (message_kind_named(kind) || is_among(kind, "entries entries-reply timeout-now")) continue;
       const std::string hint = hint_at_kinds({kind}, message_counts());
       if (hint.empty()) continue;
       note(printable(
           fmt::format("WARNING: '{}' did nothing for '{}', since no message had that name{}",
-                      step->verb, kind, hint)));
+                      step->verb.word(), kind, hint)));
     }
   }
 }

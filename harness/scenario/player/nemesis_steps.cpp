@@ -25,7 +25,7 @@ Task<Player::Outcome> Player::inject(const Step& step, const Roles& roles) {
   // `new-leader` must not take an earlier election for one that this fault has caused, and a count
   // must not miss the leader that it deposes. But a look takes time, so faults that follow each
   // other at once have none between them.
-  const bool is_heal = verb_of(step).kind == Verb::Kind::heal;
+  const bool is_heal = verb_of(step).kind == VerbForm::Kind::heal;
   if (needs_.follows_leaders && !is_heal && stage_.now() > disturbed_ + kMillisecond)
     co_await await_leader(0);
   // A change that is not awaited goes to the leader, which may have changed by now.
@@ -39,9 +39,9 @@ Task<Player::Outcome> Player::inject(const Step& step, const Roles& roles) {
   const std::vector<Op> ops = ops_of(step, roles, cast_, setup_.parts, rng_);
   Outcome outcome;
   if (ops.empty()) {
-    const bool lacks_links = is_among(step.verb, "packet hold drop");
-    outcome = {step.verb == "allow" ? step.fields.empty() : step.verb == "heal" && roles.empty(),
-               lacks_links ? "it names no link" : "there was nothing to " + step.verb};
+    const bool lacks_links = step.verb.is_among({Verb::packet, Verb::hold, Verb::drop});
+    outcome = {step.verb == Verb::allow ? step.fields.empty() : step.verb == Verb::heal && roles.empty(),
+               lacks_links ? "it names no link" : "there was nothing to " + step.verb.word()};
   }
   if (ops.empty() && is_heal && mentions(step, "leader follower followers any"))
     outcome.text += "; roles change, so use a name or 'latest'";
@@ -75,15 +75,15 @@ Task<> Player::await_announcements() {
 
 // A cluster may refuse an action while it elects a leader, so an operator tries again.
 Task<Op> Player::carry_out(const Step& step, Op op, NodeId member, Time deadline) {
-  const bool is_action = verb_of(step).kind == Verb::Kind::action ||
-                         (verb_of(step).kind == Verb::Kind::heal && op.f == kChangeMembers);
+  const bool is_action = verb_of(step).kind == VerbForm::Kind::action ||
+                         (verb_of(step).kind == VerbForm::Kind::heal && op.f == kChangeMembers);
   const bool must_fail = step.get("expect") == Value("fail");
   const bool insists = is_action && !is_lenient_ && step.get("expect", "ok") == Value("ok");
   const Duration election = election_time(traits_of(setup_.plan.environment).runs_programs, 0);
-  const bool is_needless = step.verb == "add-member" && cast_.is_voter(member);
+  const bool is_needless = step.verb == Verb::add_member && cast_.is_voter(member);
   for (Duration pause = 50 * kMillisecond;; pause = std::min(2 * pause, kSecond)) {
     Op done = co_await stage_.inject(op);
-    if ((insists || must_fail) && step.verb == "hand-over" && waits_for_outcome(step)) {
+    if ((insists || must_fail) && step.verb == Verb::hand_over && waits_for_outcome(step)) {
       const ClusterWait heir{"leader", {member}};
       const Outcome led = co_await await_cluster(heir, must_fail ? election : 10 * pause);
       if (led.has_happened || done.error.empty())

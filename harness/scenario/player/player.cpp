@@ -55,7 +55,7 @@ Task<> Player::begin(const Scenario& scenario, Rng rng) {
 
 Task<bool> Player::play_next(const Step& step) {
   ++number_;
-  if (step.verb == "trap") trap_number_ = number_;
+  if (step.verb == Verb::trap) trap_number_ = number_;
   return play_step(step);
 }
 
@@ -72,7 +72,7 @@ Task<> Player::repeat_after_first_write(const Scenario& scenario) {
   const bool is_repeatable = std::ranges::none_of(all_steps(scenario.steps), [](const Step* step) {
     const Symbol f = verb_of(*step).function;
     const FaultKind* const kind = fault_kind_of(f);
-    return is_among(step->verb, "trap nemesis fault") || f == kStartCorruption ||
+    return step->verb.is_among({Verb::trap, Verb::nemesis, Verb::fault}) || f == kStartCorruption ||
            (kind != nullptr && kind->has(FaultKind::damages_data));
   });
   const bool could_be_outage = have_all_writes_failed() && is_repeatable &&
@@ -82,7 +82,7 @@ Task<> Player::repeat_after_first_write(const Scenario& scenario) {
     co_return;
   note("no write has succeeded so far, so the steps are played again after one");
   has_missed_ = false;
-  const Step heal{"heal"};
+  const Step heal{Verb::heal};
   co_await perform(heal);
   // Nodes may back off for as long as the fault has lasted, which would excuse the next outage.
   co_await stage_.sleep(stage_.now());
@@ -107,25 +107,25 @@ Task<> Player::await_clients() {
 Task<> Player::prepare(const Scenario& scenario) {
   // A sequel may draw operations, and a survey must use the same keys as its trials.
   const bool may_have_sequel =
-      setup_.plan.survey || std::ranges::count(scenario.steps, "trap", &Step::verb) > 0;
+      setup_.plan.survey || std::ranges::count(scenario.steps, Verb::trap, &Step::verb) > 0;
   bool has_drawn = may_have_sequel;
   bool awaits_vote = false;
   needs_.has_twin = has_twin(scenario);
   for (const Step* step : all_steps(scenario.steps)) {
-    needs_.reads_logs |= step->verb == "await" && step->has("log");
+    needs_.reads_logs |= step->verb == Verb::await && step->has("log");
     needs_.has_literals |=
-        is_literal(*step, *load_) && (step->verb != "read" || step->has("returns"));
+        is_literal(*step, *load_) && (step->verb != Verb::read || step->has("returns"));
     needs_.expects_results |= step->has("returns");
     needs_.leaves_ops_open |=
-        is_lenient_ || (verb_of(*step).kind == Verb::Kind::operation && !waits_for_outcome(*step));
+        is_lenient_ || (verb_of(*step).kind == VerbForm::Kind::operation && !waits_for_outcome(*step));
     needs_.follows_leaders |=
-        step->has("new-leader") || (step->verb == "expect" && !step->has("never"));
+        step->has("new-leader") || (step->verb == Verb::expect && !step->has("never"));
     needs_.counts_messages |=
-        step->verb != "name" &&
-        ((step->verb == "await" && step->has("message")) || step->has("term"));
-    needs_.has_limits |= step->verb == "expect" || !setup_.plan.requirements.empty() ||
-                         (step->get("expect", "any") != Value("any") && step->verb != "stand");
-    awaits_vote |= step->verb == "await" && step->get("expect") != Value("fail") &&
+        step->verb != Verb::name &&
+        ((step->verb == Verb::await && step->has("message")) || step->has("term"));
+    needs_.has_limits |= step->verb == Verb::expect || !setup_.plan.requirements.empty() ||
+                         (step->get("expect", "any") != Value("any") && step->verb != Verb::stand);
+    awaits_vote |= step->verb == Verb::await && step->get("expect") != Value("fail") &&
                    step->has("message") && std::ranges::count(kinds_of(*step), "vote") > 0;
     has_drawn |= is_drawn(*step, *load_);
   }
@@ -164,11 +164,11 @@ bool Player::must_serve() const {
 
 Task<bool> Player::play_step(const Step& step) {
   if (has_missed_) co_return false;
-  if (verb_of(step).kind == Verb::Kind::group) {
+  if (verb_of(step).kind == VerbForm::Kind::group) {
     const bool has_happened = co_await play_group(step);
     co_return has_happened;
   }
-  Task<Outcome> task = step.verb == "trap" ? set_trap(step) : perform(step);
+  Task<Outcome> task = step.verb == Verb::trap ? set_trap(step) : perform(step);
   Outcome outcome = co_await std::move(task);
   if (load_ == nullptr) co_return true;
   if (is_lenient_ && !setup_.plan.failed_in.empty()) {
@@ -177,7 +177,7 @@ Task<bool> Player::play_step(const Step& step) {
   }
   if (is_lenient_ && !outcome.has_happened && !has_missed_ && !outcome.is_unmet &&
       step.get("expect") != Value("ok")) {
-    if (verb_of(step).kind == Verb::Kind::heal) co_return true;  // Many have nothing to do.
+    if (verb_of(step).kind == VerbForm::Kind::heal) co_return true;  // Many have nothing to do.
     outcome = {true, "skipped: " + outcome.text};
   }
   if (!outcome.has_happened && is_struck_ && is_judged_)
@@ -191,8 +191,8 @@ Task<> Player::record_unplayed(const Scenario& scenario) {
     const auto skipped = skipped_.extract(to_string(*step));
     if (!is_judged_ || skipped.empty() || skipped.mapped().empty()) continue;
     // The check "service" judges the operations that the workload draws.
-    if (is_drawn(*step, *load_) && step->verb != "await") continue;
-    if (step->verb == "read" || verb_of(*step).kind == Verb::Kind::heal) continue;
+    if (is_drawn(*step, *load_) && step->verb != Verb::await) continue;
+    if (step->verb == Verb::read || verb_of(*step).kind == VerbForm::Kind::heal) continue;
     const Op missed = invocation(kMissedStep, Value::List{skipped.key(), skipped.mapped()});
     co_await stage_.inject(missed);
   }
@@ -225,12 +225,12 @@ std::string Player::label_of(const Step& step) const {
 }
 
 Task<bool> Player::play_group(const Step& step) {
-  if (step.verb == "one-of") {
+  if (step.verb == Verb::one_of) {
     const std::vector<std::uint32_t> weights(step.steps.size(), 1);
     const bool has_happened = co_await play_step(step.steps[rng_.weighted(weights)]);
     co_return has_happened;
   }
-  if (step.verb == "beside") {
+  if (step.verb == Verb::beside) {
     std::vector<Task<bool>> branches;
     for (const Step& branch : step.steps) branches.push_back(play_beside(branch));
     const std::vector<bool> have_happened = co_await all_of(std::move(branches));
@@ -267,19 +267,19 @@ Task<Player::Outcome> Player::perform(const Step& step) {
   const Result<Roles> roles = cast_.assign(step, rng_);
   if (!roles) {
     outcome = {false, roles.error().message};
-  } else if (step.verb == "name") {
+  } else if (step.verb == Verb::name) {
     for (const auto& [name, nodes] : *roles)
       outcome.text += (outcome.text.empty() ? "" : ", ") + name + " is " + names_of(nodes.front());
-  } else if (step.verb == "expect") {
+  } else if (step.verb == Verb::expect) {
     outcome = co_await expect(step, *roles);
-  } else if (step.verb == "compare") {
+  } else if (step.verb == Verb::compare) {
     outcome = co_await compare(step);
-  } else if (is_among(step.verb, "await stand elect")) {
+  } else if (step.verb.is_among({Verb::await, Verb::stand, Verb::elect})) {
     Task<Outcome> wait =
-        step.verb == "await" ? await(step, *roles, begin) : steer_election(step, *roles, begin);
+        step.verb == Verb::await ? await(step, *roles, begin) : steer_election(step, *roles, begin);
     outcome = co_await std::move(wait);
     outcome = as_expected(step, std::move(outcome));
-  } else if (verb_of(step).kind == Verb::Kind::operation) {
+  } else if (verb_of(step).kind == VerbForm::Kind::operation) {
     outcome = co_await operate(step, *roles, begin);
   } else {
     outcome = co_await inject(step, *roles);

@@ -43,7 +43,7 @@ void Player::see_strike(const Op& done) {
 // The step may have failed only because the struck node is still away.
 Task<Player::Outcome> Player::retry_after_strike(const Step& step, Outcome first) {
   if (is_literal(step, *load_) && !may_repeat(function_of(step, *load_))) co_return first;
-  const Step recovery{"recover", {{"nodes", "struck"}}};
+  const Step recovery{Verb::recover, {{"nodes", "struck"}}};
   const Outcome recovered = co_await perform(recovery);
   if (!recovered.has_happened) co_return first;
   note(printable(fmt::format("{} is tried again after '{}', since {}", label_of(step),

@@ -159,7 +159,7 @@ class Walker {
     const bool has_rules = std::islower(static_cast<unsigned char>(nemesis.front())) != 0 &&
                            !meanings_of(nemesis).empty();
     if (has_rules) return add("<" + nemesis + ">");
-    steps_ += "- " + to_string(Step{"nemesis", {{"kind", nemesis}}}) + "\n";
+    steps_ += "- " + to_string(Step{Verb::nemesis, {{"kind", nemesis}}}) + "\n";
   }
 
   Scenario scenario(std::string about) const {

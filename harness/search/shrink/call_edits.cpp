@@ -37,7 +37,7 @@ std::vector<Draft> with_other_arguments(
   std::vector<Draft> all;
   const StepList& steps = draft.scenario.steps;
   for (std::size_t i = 0; i < steps.size(); ++i) {
-    if (steps[i].verb != "call" || !steps[i].has("with")) continue;
+    if (steps[i].verb != scenario::Verb::call || !steps[i].has("with")) continue;
     for (const Json& arguments : edit(scenario::plain_text(steps[i].get("value")),
                                       api::json_or_text(steps[i].get("with").text()))) {
       StepList changed = steps;

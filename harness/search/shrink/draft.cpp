@@ -140,13 +140,13 @@ std::vector<Draft> with_one_option_less(const Draft& draft) {
 }
 
 std::string cause_of(const Draft& draft) {
-  using Kind = scenario::Verb::Kind;
+  using Kind = scenario::VerbForm::Kind;
   const TestPlan& plan = draft.options;
   std::set<std::string> parts;
   for (const scenario::Step* step : all_steps(draft.scenario.steps)) {
     const Kind kind = verb_of(*step).kind;
     if (kind == Kind::fault || kind == Kind::action) parts.insert(kind_of_step(*step));
-    if (step->verb != "call" || !tests_api(plan)) continue;
+    if (step->verb != scenario::Verb::call || !tests_api(plan)) continue;
     const std::shared_ptr<const api::TestedApi> described = api_of(plan);
     const auto call = std::ranges::find(described->calls, scenario::plain_text(step->get("value")),
                                         &api::Call::name);

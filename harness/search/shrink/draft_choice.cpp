@@ -47,7 +47,7 @@ class DraftChoice {
     draft.turns = turns;
     // A single node has no other to be compared with, so once fixed it needs the last restart.
     const auto compares_alone = [](const scenario::Step& step) {
-      return step.verb == "compare" && step.get("across", "nodes") != Value("nodes") &&
+      return step.verb == scenario::Verb::compare && step.get("across", "nodes") != Value("nodes") &&
              step.get("across") != Value(kErrorsOccasion);
     };
     if (tests_api(draft.options) && draft.options.is_in_virtual_time() && draft.options.nodes == 1)

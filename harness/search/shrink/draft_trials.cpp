@@ -16,11 +16,11 @@ namespace {
 // It errs on the high side, since a heal that has nothing to do leaves no line.
 int turns_of(const TestPlan& plan, const TrialOutcome& outcome) {
   const StepList& steps = scenario::steps_of(plan)->steps;
-  if (steps.size() > 1 || steps.front().verb != "repeat") return 1;
+  if (steps.size() > 1 || steps.front().verb != scenario::Verb::repeat) return 1;
   const auto all = static_cast<int>(scenario::count_in(steps.front().get("times"))->max);
   if (stop_reason(outcome.history) != kViolation) return all;
   const auto lines = std::ranges::count_if(steps.front().steps, [](const scenario::Step& step) {
-    return verb_of(step).kind != scenario::Verb::Kind::heal;
+    return verb_of(step).kind != scenario::VerbForm::Kind::heal;
   });
   return std::min(
       all, static_cast<int>(outcome.played_steps) / std::max(static_cast<int>(lines), 1) + 1);

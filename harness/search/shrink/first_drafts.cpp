@@ -28,6 +28,7 @@ namespace faultline {
 namespace {
 
 using scenario::Scenario;
+using scenario::Verb;
 
 // A few steps are read as a whole. A longer list is a walk or a retelling, with one round after
 // another.
@@ -53,11 +54,11 @@ StepList played_steps(const FailedRun& run, const Scenario& scenario) {
     if (seconds > to_seconds(failure) + to_seconds(kMillisecond)) break;
   }
   // The step during which a trap snaps has no line, and with another seed it may be a later one.
-  if (played.empty() || std::ranges::count(scenario.steps, "trap", &scenario::Step::verb) > 0)
+  if (played.empty() || std::ranges::count(scenario.steps, Verb::trap, &scenario::Step::verb) > 0)
     return scenario.steps;
   StepList steps;
   for (std::size_t i = 0; i < std::min(*played.rbegin(), scenario.steps.size()); ++i) {
-    const bool is_heal = verb_of(scenario.steps[i]).kind == scenario::Verb::Kind::heal;
+    const bool is_heal = verb_of(scenario.steps[i]).kind == scenario::VerbForm::Kind::heal;
     if (played.contains(i + 1) || !is_heal || scenario.steps.size() <= kMaxWhole ||
         run.failure.name.kind == run_kind::kUnmetExpectation)
       steps.push_back(scenario.steps[i]);
@@ -86,7 +87,7 @@ class DraftList {
     const std::vector<const scenario::Step*> all = all_steps(scenario.steps);
     const auto add_part = [&](std::size_t from, std::size_t to) {
       all_.push_back(whole->with_steps(kept_steps(scenario.steps, [&](std::size_t position) {
-        return (position < kFirstSteps && all[position]->verb != "writes") ||
+        return (position < kFirstSteps && all[position]->verb != Verb::writes) ||
                (from <= position && position < to);
       })));
     };
@@ -113,7 +114,7 @@ class DraftList {
 
   void add_retellings(const History& history, bool needs_load) {
     for (const StepList& steps : retellings_of(plan_, history)) {
-      const bool has_load = steps.front().verb == "load";
+      const bool has_load = steps.front().verb == Verb::load;
       Fields kept = options_of_system();
       if (has_load) kept.insert({"--rate", "--values"});
       if (!needs_load) add_forms({.steps = steps}, kept);
@@ -124,19 +125,19 @@ class DraftList {
   // The cheapest scenario comes first: the calls, and only the comparison that has failed.
   void add_calls(const History& history, bool is_of_twin) {
     StepList all = retold_calls(plan_, history);
-    if (is_of_twin) all.back() = {"compare", {{"across", kTwinOccasion}}};
-    const auto with_only = [&all](std::string_view verbs) {
+    if (is_of_twin) all.back() = {Verb::compare, {{"across", kTwinOccasion}}};
+    const auto with_only = [&all](std::initializer_list<Verb::Known> verbs) {
       StepList some = all;
-      std::erase_if(some, [&](const auto& step) { return !scenario::is_among(step.verb, verbs); });
-      if (some.empty() || some.back().verb != "compare") some.push_back(all.back());
+      std::erase_if(some, [&](const auto& step) { return !step.verb.is_among(verbs); });
+      if (some.empty() || some.back().verb != Verb::compare) some.push_back(all.back());
       return some;
     };
-    std::vector<StepList> forms{with_only("call"), with_only("call compare"), all};
+    std::vector<StepList> forms{with_only({Verb::call}), with_only({Verb::call, Verb::compare}), all};
     // Unless a snapshot is forced, many calls may be needed only to fill the log.
     if (std::ranges::count(given_target(plan_.target).own_faults, api::kSnapshotFault) > 0 &&
         !is_of_twin) {
-      forms.insert(forms.begin(), with_only("call"));
-      forms.front().back() = {"compare", {{"across", "snapshot"}}};
+      forms.insert(forms.begin(), with_only({Verb::call}));
+      forms.front().back() = {Verb::compare, {{"across", "snapshot"}}};
     }
     Fields kept = options_of_system();
     kept.emplace("--all-lead");
@@ -197,8 +198,10 @@ class DraftList {
     plan_.nodes = nodes;
     std::vector<Shipped> all;
     for (const scenario::ShippedFile& file : scenario::shipped_files()) {
-      if (!file.is_in_catalogue() || file.name.starts_with("api-")) continue;
-      Scenario shipped = require(scenario::read_scenario(file.text)).without_options();
+      if (!file.is_in_catalogue()) continue;
+      Scenario shipped = require(scenario::read_scenario(file.text));
+      if (is_of_api(shipped)) continue;
+      shipped = shipped.without_options();
       shipped.steps = without_expectations(shipped.steps);
       std::optional<Draft> draft = Draft::of(plan_, options_of_system(), shipped);
       if (draft && missing_promise(shipped, draft->options).empty())
@@ -219,7 +222,7 @@ class DraftList {
 Scenario with_lasting_points(Scenario scenario) {
   for (scenario::Step& step : scenario.steps) {
     for (scenario::Field& field : step.fields) {
-      if (step.verb != "strike" || field.name != "at" || !field.value.is_text()) continue;
+      if (step.verb != Verb::strike || field.name != "at" || !field.value.is_text()) continue;
       const std::string point = field.value.text();
       if (is_on_file(call_of(point).value_or(PointCall::send)))
         field.value = call_and_subject(point);
@@ -230,7 +233,7 @@ Scenario with_lasting_points(Scenario scenario) {
 
 // The steps of a test that `shrink` has written are in a loop already.
 Scenario without_loop(Scenario scenario) {
-  if (scenario.steps.size() == 1 && scenario.steps.front().verb == "repeat")
+  if (scenario.steps.size() == 1 && scenario.steps.front().verb == Verb::repeat)
     scenario.steps = StepList(scenario.steps.front().steps);
   return scenario;
 }
@@ -265,7 +268,7 @@ std::vector<Draft> drafts_of_run(const FailedRun& run) {
       drafts.add_as_it_is(own, options_of_scenario());
   }
   // A trap cannot be in a loop, but a strike at the same point can.
-  if (std::ranges::count(own.steps, "trap", &scenario::Step::verb) > 0) {
+  if (std::ranges::count(own.steps, Verb::trap, &scenario::Step::verb) > 0) {
     History history = run.history;
     std::erase_if(history, [end = time_of_failure(run)](const Op& op) { return op.time > end; });
     drafts.add_retellings(history, true);

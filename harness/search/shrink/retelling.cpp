@@ -30,7 +30,7 @@ NodeSet first_nodes(int count) {
   return nodes;
 }
 
-Step step_with(std::string verb, Value value) {
+Step step_with(Verb verb, Value value) {
   Step step{std::move(verb)};
   step.fields.push_back({verb_of(step).main_field(), std::move(value)});
   return step;
@@ -43,7 +43,7 @@ class Reteller {
       : has_load_(has_load), keeps_contexts_(keeps_contexts), cluster_(first_nodes(plan.nodes)) {}
 
   std::vector<Step> retell(const History& history) {
-    steps_ = {step_with("writes", 1)};
+    steps_ = {step_with(Verb::writes, 1)};
     for (std::size_t i = 0; i < history.size() && history[i].f != f::kHealed; ++i) {
       const Op& op = history[i];
       if (!op.is_nemesis()) {
@@ -66,7 +66,7 @@ class Reteller {
           add_api_call(outcome->anomalies[0].call, outcome->anomalies[0].drawn_arguments, "");
         if (has_failed || op.error.empty())
           steps_.push_back(
-              step_with("compare", has_failed ? outcome->anomalies[0].occasion : occasion_of(op)));
+              step_with(Verb::compare, has_failed ? outcome->anomalies[0].occasion : occasion_of(op)));
         if (has_failed) break;
         if (occasion_of(op) != "nodes" && cluster_.harms().empty()) names_.clear();
       } else if (op.is_nemesis()) {
@@ -77,7 +77,7 @@ class Reteller {
           add_api_call(call->name, call->value().list()[1], call->label);
       }
     }
-    if (steps_.empty() || steps_.back().verb != "compare") steps_.push_back({"compare"});
+    if (steps_.empty() || steps_.back().verb != Verb::compare) steps_.push_back({Verb::compare});
     return std::move(steps_);
   }
 
@@ -97,7 +97,7 @@ class Reteller {
   }
 
   void add_api_call(const std::string& name, const Value& arguments, const std::string& label) {
-    Step& step = steps_.emplace_back(step_with("call", name));
+    Step& step = steps_.emplace_back(step_with(Verb::call, name));
     if (arguments != Value("{}")) step.fields.push_back({"with", arguments});
     if (!label.empty()) step.fields.push_back({"as", label});
   }
@@ -107,7 +107,7 @@ class Reteller {
     const std::optional<Leader> former = cluster_.leader();
     if (former && former->node == node) return;
     if (former && cluster_.has_majority() && !cluster_.up().contains(former->node))
-      steps_.push_back({"await", {{"leader"}}});
+      steps_.push_back({Verb::await, {{"leader"}}});
     cluster_.see_leader(node);
     if (!names_.empty()) elected_ = node;
   }
@@ -124,7 +124,7 @@ class Reteller {
 
   std::string give_name(NodeId node, const std::string& role) {
     const std::string kind = role == "leader" || role == "follower" ? role : "node";
-    if (steps_.empty() || steps_.back().verb != "name") steps_.push_back({"name"});
+    if (steps_.empty() || steps_.back().verb != Verb::name) steps_.push_back({Verb::name});
     names_[node] = fmt::format("{}{}", kind, ++counts_[kind]);
     steps_.back().fields.push_back({names_[node], role});
     return names_[node];
@@ -152,15 +152,15 @@ class Reteller {
   void add_pause(Duration length) {
     const Duration ms = std::min(length, 60 * kSecond) / kMillisecond;
     if (has_load_ && ms > 0)
-      steps_.push_back(step_with("await", fmt::format("{}ms..{}ms", ms / 2, ms + ms / 2)));
+      steps_.push_back(step_with(Verb::await, fmt::format("{}ms..{}ms", ms / 2, ms + ms / 2)));
   }
 
   // A write must succeed only where it would in a correct system, too.
   void add_call(const Op& op, const Op* done) {
     const NodeId node = op.process % static_cast<int>(cluster_.all().size());
-    Step step = step_with("read", "all");
+    Step step = step_with(Verb::read, "all");
     if (is_meant_to_change(op)) {
-      step = step_with("writes", 1);
+      step = step_with(Verb::writes, 1);
       const bool is_broken = !cluster_.harms().empty() || !cluster_.cut().empty();
       const bool is_answered =
           done != nullptr && (done->type == OpType::ok || is_refusal_by_rule(done->error));
@@ -174,7 +174,7 @@ class Reteller {
     Step& last = steps_.back();
     if (last.verb != step.verb || last.get("via") != step.get("via")) {
       steps_.push_back(std::move(step));
-    } else if (step.verb == "writes") {
+    } else if (step.verb == Verb::writes) {
       last.fields.front().value = std::min(last.get("count").integer() + 1, kMaxCount);
     }
   }
@@ -187,18 +187,18 @@ class Reteller {
     Step step;
     if (fault && !fault->function->step.empty() &&
         !fault->function->has(FaultFunction::has_settings)) {
-      step = step_with(std::string(fault->function->step), roles_of(fault->named));
+      step = step_with(Verb(std::string(fault->function->step)), roles_of(fault->named));
     } else if (fault && fault->is_cure()) {
       ClusterState after = cluster_;
       after.see(done);
-      step.verb = "heal";
+      step.verb = Verb::heal;
       if (!after.harms().empty() || !after.cut().empty()) {
         const bool has_nodes =
             fault->kind->has(FaultKind::heals_by_node) && !nodes_named(done).empty();
-        step = has_nodes ? step_with("heal", roles_of(nodes_named(done))) : step_with("nemesis", f);
+        step = has_nodes ? step_with(Verb::heal, roles_of(nodes_named(done))) : step_with(Verb::nemesis, f);
       }
     } else {
-      step = {"nemesis", {{"function", f}, {"value", with_names(done.value)}}};
+      step = {Verb::nemesis, {{"function", f}, {"value", with_names(done.value)}}};
     }
     steps_.push_back(std::move(step));
   }
@@ -220,7 +220,7 @@ class Reteller {
   void add_strike(const Strike& strike) {
     const std::string point = lasting_name(strike.point);
     const NodeId node = node_named(strike.node).value_or(0);
-    Step step{"strike", {{"at", point}, {"fault", strike.fault.name()}}};
+    Step step{Verb::strike, {{"at", point}, {"fault", strike.fault.name()}}};
     if (names_.contains(node)) step.fields.push_back({"nodes", names_[node]});
     if (strike.count > 1 || strike.point.find(" @") != std::string::npos)
       step.fields.push_back({"count", fmt::format("1..{}", std::min(strike.count + 2, kMaxCount))});
@@ -242,13 +242,13 @@ class Reteller {
       if (!is_split || from.size() > to.size()) continue;
       const Value side = roles_of(from);
       const bool is_alone = from.size() == 1 && cluster_.cut().empty();
-      return steps_.push_back(is_alone ? step_with("isolate", side)
-                                       : step_with("partition", Value::List{side}));
+      return steps_.push_back(is_alone ? step_with(Verb::isolate, side)
+                                       : step_with(Verb::partition, Value::List{side}));
     }
     std::vector<Step> cuts;
-    if (!cluster_.cut().empty()) cuts.push_back({"connect", {{"from", "all"}}});
+    if (!cluster_.cut().empty()) cuts.push_back({Verb::connect, {{"from", "all"}}});
     for (const auto& [to, from] : senders)
-      cuts.push_back({"cut", {{"from", roles_of(from)}, {"to", roles_of(to)}}});
+      cuts.push_back({Verb::cut, {{"from", roles_of(from)}, {"to", roles_of(to)}}});
     std::ranges::move(cuts, std::back_inserter(steps_));
   }
 
@@ -311,7 +311,7 @@ std::vector<std::vector<scenario::Step>> retellings_of(const TestPlan& plan,
   using scenario::step_with;
   if (std::ranges::any_of(history, [](const Op& op) { return is_about_holds(op.f); })) return {};
   std::vector<Step> quiet = scenario::Reteller(plan, false).retell(history);
-  if (quiet.back().verb != "read") quiet.push_back(step_with("read", "all"));
+  if (quiet.back().verb != Verb::read) quiet.push_back(step_with(Verb::read, "all"));
   // Without load, nodes may never get to a point.
   const bool has_strikes = std::ranges::count(history, kStrike, &Op::f) > 0;
   std::vector<std::vector<Step>> all;
@@ -320,10 +320,10 @@ std::vector<std::vector<scenario::Step>> retellings_of(const TestPlan& plan,
   for (const bool keeps_contexts : {false, true}) {
     if (keeps_contexts && !has_strikes) break;
     std::vector<Step> once = scenario::Reteller(plan, true, keeps_contexts).retell(history);
-    once.front() = step_with("writes", "1..10");
+    once.front() = step_with(Verb::writes, "1..10");
     once.push_back(
-        step_with("await", traits_of(plan.environment).runs_programs ? "0s..4s" : "0s..1s"));
-    once.insert(once.begin(), {"load"});
+        step_with(Verb::await, traits_of(plan.environment).runs_programs ? "0s..4s" : "0s..1s"));
+    once.insert(once.begin(), {Verb::load});
     all.push_back(std::move(once));
   }
   return all;

@@ -14,6 +14,7 @@ namespace {
 
 using scenario::Step;
 using scenario::Verb;
+using scenario::VerbForm;
 
 bool any_step(const StepList& steps, const std::function<bool(const Step&)>& holds) {
   return std::ranges::any_of(all_steps(steps), [&](const Step* step) { return holds(*step); });
@@ -25,7 +26,7 @@ StepList edited(StepList steps, const std::function<bool(Step&)>& edit) {
   for (Step& step : steps) {
     const bool stays = edit(step);
     step.steps = edited(std::move(step.steps), edit);
-    const bool is_empty = verb_of(step).kind == Verb::Kind::group && step.steps.empty();
+    const bool is_empty = verb_of(step).kind == VerbForm::Kind::group && step.steps.empty();
     if (stays && !is_empty) kept.push_back(std::move(step));
   }
   return kept;
@@ -35,16 +36,16 @@ StepList edited(StepList steps, const std::function<bool(Step&)>& edit) {
 void keep_givers_of_names(const std::vector<const Step*>& all, std::vector<bool>& is_kept) {
   std::map<std::string, std::size_t> first_kept_giver;
   for (std::size_t i = all.size(); i-- > 0;) {
-    if (!is_kept[i] || all[i]->verb != "name") continue;
+    if (!is_kept[i] || all[i]->verb != Verb::name) continue;
     for (const scenario::Field& field : all[i]->fields) first_kept_giver[field.name] = i;
   }
   std::set<std::string> wanted;
   for (std::size_t i = all.size(); i-- > 0;) {
     for (const scenario::Field& field : all[i]->fields) {
-      if (all[i]->verb == "name" && wanted.erase(field.name) > 0) is_kept[i] = true;
+      if (all[i]->verb == Verb::name && wanted.erase(field.name) > 0) is_kept[i] = true;
     }
     for (const scenario::Field& field : all[i]->fields) {
-      if (!is_kept[i] || (!names_nodes(*all[i], field) && all[i]->verb != "nemesis")) continue;
+      if (!is_kept[i] || (!names_nodes(*all[i], field) && all[i]->verb != Verb::nemesis)) continue;
       scenario::with_words_replaced(scenario::plain_text(field.value), [&](const auto& word) {
         const auto giver = first_kept_giver.find(word);
         if (giver == first_kept_giver.end() || giver->second >= i) wanted.insert(word);
@@ -58,7 +59,7 @@ void keep_givers_of_names(const std::vector<const Step*>& all, std::vector<bool>
 void keep_ends_of_loads(const std::vector<const Step*>& all, std::vector<bool>& is_kept) {
   bool is_on = false;
   for (std::size_t i = 0; i < all.size(); ++i) {
-    if (all[i]->verb != "load") continue;
+    if (all[i]->verb != Verb::load) continue;
     const bool ends = scenario::is_among(scenario::plain_text(all[i]->get("state")), "off false");
     if (ends) is_kept[i] = is_on;
     if (is_kept[i]) is_on = !ends;
@@ -71,21 +72,21 @@ bool is_function(const Step& step) {
 }
 
 bool is_sure_write(const Step& step) {
-  return step.verb == "writes" && step.fields.size() <= 1 && !step.has("via");
+  return step.verb == Verb::writes && step.fields.size() <= 1 && !step.has("via");
 }
 
 bool is_write(const Step& step) {
-  return is_function(step) || is_sure_write(step) || step.verb == "load";
+  return is_function(step) || is_sure_write(step) || step.verb == Verb::load;
 }
 
 bool is_fault(const Step& step) {
-  return verb_of(step).kind == Verb::Kind::fault || verb_of(step).kind == Verb::Kind::action;
+  return verb_of(step).kind == VerbForm::Kind::fault || verb_of(step).kind == VerbForm::Kind::action;
 }
 
 std::size_t count_safeguards(const StepList& steps) {
   return static_cast<std::size_t>(std::ranges::count_if(all_steps(steps), [](const Step* step) {
-    const Verb::Kind kind = verb_of(*step).kind;
-    return kind == Verb::Kind::control || kind == Verb::Kind::action || kind == Verb::Kind::heal;
+    const VerbForm::Kind kind = verb_of(*step).kind;
+    return kind == VerbForm::Kind::control || kind == VerbForm::Kind::action || kind == VerbForm::Kind::heal;
   }));
 }
 
@@ -107,9 +108,9 @@ StepList kept_steps(const StepList& steps, const std::function<bool(std::size_t)
 
 StepList without_expectations(const StepList& steps) {
   return edited(steps, [](Step& step) {
-    if (step.verb == "name") return true;
+    if (step.verb == Verb::name) return true;
     // A wait or a fault that must happen keeps doing so, but the system is no longer blamed.
-    const bool is_operation = verb_of(step).kind == Verb::Kind::operation;
+    const bool is_operation = verb_of(step).kind == VerbForm::Kind::operation;
     std::erase_if(step.fields, [&](const scenario::Field& field) {
       return field.name == "returns" ||
              (field.name == "expect" && field.value == Value("ok") && !is_operation);
@@ -117,13 +118,13 @@ StepList without_expectations(const StepList& steps) {
     for (scenario::Field& field : step.fields) {
       if (field.name == "expect") field.value = "any";
     }
-    return step.verb != "expect";
+    return step.verb != Verb::expect;
   });
 }
 
 bool destroys_data(const StepList& steps) {
   return any_step(steps, [](const Step& step) {
-    const Symbol f = step.verb == "nemesis" ? Symbol::of(scenario::plain_text(step.get("function")))
+    const Symbol f = step.verb == Verb::nemesis ? Symbol::of(scenario::plain_text(step.get("function")))
                                             : verb_of(step).function;
     const FaultKind* const kind = fault_kind_of(f);
     return f == kStartCorruption || (kind != nullptr && kind->has(FaultKind::damages_data));
@@ -141,32 +142,32 @@ bool is_fair(const StepList& fewer, const StepList& steps) {
 bool can_loop(const StepList& steps) {
   // Most checkers take a value for one operation, so `add: 7` must not come twice.
   const auto is_unique = [](const Step& step) {
-    return step.verb == "trap" || (is_function(step) && step.verb != "call" && step.has("value"));
+    return step.verb == Verb::trap || (is_function(step) && step.verb != Verb::call && step.has("value"));
   };
   return !destroys_data(steps) && !any_step(steps, is_unique);
 }
 
 bool has_look(const StepList& steps) {
   return any_step(steps,
-                  [](const Step& step) { return scenario::is_among(step.verb, "read compare"); });
+                  [](const Step& step) { return step.verb.is_among({Verb::read, Verb::compare}); });
 }
 
 StepList in_loop(StepList steps, int turns) {
   const bool has_writes = !steps.empty() && is_sure_write(steps.front());
   if (!has_writes && !any_step(steps, is_function))
-    steps.insert(steps.begin(), {"writes", {{"count", 2}}});
+    steps.insert(steps.begin(), {Verb::writes, {{"count", 2}}});
   if (turns == 1) return steps;
   const auto heals_all = [](const Step& step) {
-    return step.verb == "heal" && step.fields.empty();
+    return step.verb == Verb::heal && step.fields.empty();
   };
   const auto last_heal = std::find_if(steps.rbegin(), steps.rend(), heals_all);
-  if (any_step({last_heal.base(), steps.end()}, is_fault)) steps.push_back({"heal"});
-  return {{"repeat", {{"times", turns}}, std::move(steps)}};
+  if (any_step({last_heal.base(), steps.end()}, is_fault)) steps.push_back({Verb::heal});
+  return {{Verb::repeat, {{"times", turns}}, std::move(steps)}};
 }
 
 StepList with_optional_steps(const StepList& steps, const std::vector<std::string>& texts) {
   return edited(steps, [&texts](Step& step) {
-    if (std::ranges::count(texts, to_string(step)) == 0 || step.verb == "name") return true;
+    if (std::ranges::count(texts, to_string(step)) == 0 || step.verb == Verb::name) return true;
     if (std::ranges::count(verb_of(step).field_names(), "expect") == 0) return false;
     if (!step.has("expect")) step.fields.push_back({"expect", "any"});
     return true;
@@ -174,9 +175,9 @@ StepList with_optional_steps(const StepList& steps, const std::vector<std::strin
 }
 
 std::string kind_of_step(const Step& step) {
-  std::string kind = step.verb;
-  if (step.verb == "call") kind += " " + scenario::plain_text(step.get("value"));
-  if (step.verb == "await" && !step.fields.empty()) kind += " " + step.fields.front().name;
+  std::string kind = step.verb.word();
+  if (step.verb == Verb::call) kind += " " + scenario::plain_text(step.get("value"));
+  if (step.verb == Verb::await && !step.fields.empty()) kind += " " + step.fields.front().name;
   for (const char* field : {"kind", "function", "name", "at", "fault", "message"}) {
     if (is_fault(step) && step.has(field)) kind += " " + scenario::plain_text(step.get(field));
   }
@@ -186,7 +187,7 @@ std::string kind_of_step(const Step& step) {
 std::vector<std::string> frequent_kinds(const StepList& steps) {
   std::map<std::string, std::size_t> counts;
   for (const Step* step : all_steps(steps)) {
-    if (is_function(*step) ? step->verb == "read" : !is_fault(*step)) ++counts[kind_of_step(*step)];
+    if (is_function(*step) ? step->verb == Verb::read : !is_fault(*step)) ++counts[kind_of_step(*step)];
   }
   std::vector<std::string> kinds;
   for (const auto& [kind, count] : counts) {

@@ -38,7 +38,7 @@ std::size_t other_choices_of(const TestPlan& plan) {
   if (!read) return 0;
   std::size_t others = 0;
   for (const scenario::Step* step : all_steps(read->steps))
-    others += step->verb == "one-of" ? step->steps.size() - 1 : 0;
+    others += step->verb == scenario::Verb::one_of ? step->steps.size() - 1 : 0;
   return others;
 }
 

@@ -22,6 +22,7 @@ namespace {
 using scenario::is_among;
 using scenario::Scenario;
 using scenario::Step;
+using scenario::Verb;
 
 struct FaultRow {
   const char* name;
@@ -122,9 +123,9 @@ Scenario steps_of(const TestPlan& plan) {
 void replace_kills(std::vector<Step>& steps) {
   for (Step& step : steps) {
     replace_kills(step.steps);
-    if (step.verb == "kill") step.verb = "stop";
-    if (step.verb == "restart")
-      step = {"steps", {}, {{"stop", step.fields}, {"start", {{"nodes", "latest"}}}}};
+    if (step.verb == Verb::kill) step.verb = Verb::stop;
+    if (step.verb == Verb::restart)
+      step = {Verb::steps, {}, {{Verb::stop, step.fields}, {Verb::start, {{"nodes", "latest"}}}}};
   }
 }
 
@@ -166,7 +167,7 @@ TestPlan with_strike(TestPlan survey, const Site& site, const Treatment& treatme
         fmt::format("{} {} {} {}", treatment.strike.name(), site.nodes, site.count, at);
     return survey;
   }
-  Step trap{"trap",
+  Step trap{Verb::trap,
             {{"at", at}, {"nodes", site.nodes}, {"fault", treatment.strike.name()}},
             sequel_of(treatment.sequel).steps};
   if (site.count > 1) trap.fields.push_back({"count", site.count});
@@ -198,7 +199,7 @@ TestPlan unrolled(TestPlan survey) {
   Scenario flat = steps_of(survey);
   for (const Step& step : std::exchange(flat.steps, {})) {
     const Value times = step.get("times", 1);
-    if (!is_among(step.verb, "repeat steps") || !times.is_integer() || times.integer() < 1 ||
+    if (!step.verb.is_among({Verb::repeat, Verb::steps}) || !times.is_integer() || times.integer() < 1 ||
         times.integer() > kMaxTimes) {
       flat.steps.push_back(step);
       continue;
@@ -212,14 +213,14 @@ TestPlan unrolled(TestPlan survey) {
 
 TestPlan with_recovery(TestPlan survey) {
   Scenario whole = steps_of(survey);
-  const auto starts = [](const Step* step) { return is_among(step->verb, "start restart"); };
+  const auto starts = [](const Step* step) { return step->verb.is_among({Verb::start, Verb::restart}); };
   if (std::ranges::any_of(all_steps(whole.steps), starts) || !Promises(survey).allow(kKills))
     return survey;
-  whole.steps.insert(whole.steps.end(), {{"heal"},
-                                         {"restart", {{"nodes", "all"}}},
-                                         {"await", {{"ready"}}},
-                                         {"read", {{"via", "all"}}},
-                                         {"writes", {{"count", 2}}}});
+  whole.steps.insert(whole.steps.end(), {{Verb::heal},
+                                         {Verb::restart, {{"nodes", "all"}}},
+                                         {Verb::await, {{"ready"}}},
+                                         {Verb::read, {{"via", "all"}}},
+                                         {Verb::writes, {{"count", 2}}}});
   survey.scenario = to_yaml(whole);
   return survey;
 }

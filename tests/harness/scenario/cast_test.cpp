@@ -17,7 +17,7 @@ struct CastTest : testing::Test {
     cast.see({.process = kNemesis, .f = f, .type = OpType::info, .value = nodes});
   }
   NodeSet find(const char* roles) {
-    return require(cast.assign({"kill", {{"nodes", roles}}}, rng)).at("nodes").front();
+    return require(cast.assign({Verb::kill, {{"nodes", roles}}}, rng)).at("nodes").front();
   }
   // Returns all nodes that the seed may choose for the role.
   NodeSet choices(const char* role) {
@@ -42,7 +42,7 @@ TEST_F(CastTest, RolesLeaveOutNodesThatDoNotRun) {
 }
 
 TEST_F(CastTest, ANameKeepsItsNodeAndDrawnRolesAvoidIt) {
-  require(cast.assign({"name", {{"old", "leader"}}}, rng));
+  require(cast.assign({Verb::name, {{"old", "leader"}}}, rng));
   cast.see_leader(4);
   EXPECT_THAT(find("old"), ElementsAre(1));
   EXPECT_THAT(choices("follower"), ElementsAre(0, 2, 3));
@@ -50,7 +50,7 @@ TEST_F(CastTest, ANameKeepsItsNodeAndDrawnRolesAvoidIt) {
 }
 
 TEST_F(CastTest, TheOrderOfTheFieldsDoesNotChangeWhoTheOthersAre) {
-  const Step step{"cut", {{"to", "others"}, {"from", "leader follower"}}};
+  const Step step{Verb::cut, {{"to", "others"}, {"from", "leader follower"}}};
   const Roles roles = require(cast.assign(step, rng));
   const NodeSet from = roles.at("from").front();
   EXPECT_EQ(from.size(), 2U);
@@ -59,7 +59,7 @@ TEST_F(CastTest, TheOrderOfTheFieldsDoesNotChangeWhoTheOthersAre) {
 
 TEST_F(CastTest, ARoleWithoutANodeIsAnError) {
   inject(kKillNodes, "n1 n3 n4 n5");
-  const Result<Roles> roles = cast.assign({"kill", {{"nodes", "follower"}}}, rng);
+  const Result<Roles> roles = cast.assign({Verb::kill, {{"nodes", "follower"}}}, rng);
   ASSERT_FALSE(roles);
   EXPECT_THAT(roles.error().message, HasSubstr("'follower'"));
 }

@@ -112,5 +112,16 @@ TEST(ScenarioReader, RefusesADamagedFileOrWritesItBackAsItReadIt) {
   EXPECT_GT(accepted, 500);
 }
 
+TEST(Verb, HasTheSameConstantsAsWords) {
+  for (int i = 0; i < Verb::other; ++i) {
+    const Verb verb(static_cast<Verb::Known>(i));
+    EXPECT_EQ(Verb(verb.word()), verb);
+  }
+  EXPECT_EQ(Verb(Verb::hand_over).word(), "hand-over");
+  EXPECT_EQ(Verb(Verb::writes).word(), "writes");
+  EXPECT_EQ(Verb("enqueue"), Verb::other);
+  EXPECT_NE(Verb("enqueue"), Verb("dequeue"));
+}
+
 }  // namespace
 }  // namespace faultline::scenario::reader_test

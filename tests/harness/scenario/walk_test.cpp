@@ -73,7 +73,7 @@ TEST(Walk, IsAScenarioWithAnyAbilitiesAndHasNoStepThatTheyForbid) {
 TEST(Walk, HasALongFaultExactlyOnce) {
   const WalkSetup setup{{"kill", "lag"}, WalkSetup::clients, kSecond, 100};
   const Scenario walk = draw_walk(setup, Rng(1));
-  EXPECT_EQ(std::ranges::count(walk.steps, "nemesis", &Step::verb), 1);
+  EXPECT_EQ(std::ranges::count(walk.steps, Verb::nemesis, &Step::verb), 1);
 }
 
 TEST(Walk, GivesHeldThreadsRoundsOfTheirOwnOnlyWithACrowd) {

@@ -18,10 +18,10 @@ using testing::HasSubstr;
 // A turn fails with that chance if it has a pause, and a kill after it.
 TrialOutcome play(const TestPlan& plan, std::uint32_t percent) {
   const StepList& steps = scenario::steps_of(plan)->steps;
-  const bool loops = steps.front().verb == "repeat";
+  const bool loops = steps.front().verb == scenario::Verb::repeat;
   const StepList& turn = loops ? steps.front().steps : steps;
-  const auto pause = std::ranges::find(turn, "pause", &scenario::Step::verb);
-  const bool is_exposed = std::ranges::count(pause, turn.end(), "kill", &scenario::Step::verb) > 0;
+  const auto pause = std::ranges::find(turn, scenario::Verb("pause"), &scenario::Step::verb);
+  const bool is_exposed = std::ranges::count(pause, turn.end(), scenario::Verb::kill, &scenario::Step::verb) > 0;
   Rng rng(plan.seed);
   std::vector<Finding> findings;
   for (auto left = loops ? steps.front().get("times").integer() : 1; left > 0; --left) {

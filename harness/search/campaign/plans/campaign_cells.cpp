@@ -4,6 +4,7 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <ranges>
 #include <utility>
 
 #include "harness/core/errors.hpp"
@@ -173,6 +174,12 @@ Cells::Cell cell_of_scenario(const std::string& name, const PlanOptions& typed,
   return cell;
 }
 
+// Returns the reason for which most scenarios are skipped.
+std::string usual_obstacle(const sweep::Scenarios& swept) {
+  const auto reasons = std::views::values(swept.skipped);
+  return std::ranges::max(reasons, {}, [&](const auto& one) { return std::ranges::count(reasons, one); });
+}
+
 // Collects which values of an axis are in a cell, and why the others are not.
 class Used {
  public:
@@ -257,7 +264,7 @@ Cells make_cells(const PlanOptions& options, const MatrixOptions& matrix, const 
 Cells make_swept_cell(const PlanOptions& options, const std::string& scenario) {
   sweep::Scenarios swept = swept_scenarios(scenario, options);
   if (swept.plans.empty())
-    throw UsageError("the target can play no scenario: " + swept.skipped.at("first-start"));
+    throw UsageError("the target can play no scenario: " + usual_obstacle(swept));
   const TestPlan& first = swept.plans.front();
   require<UsageError>(checked_known_bugs(first.target));
   Fields given = options.given();

@@ -31,7 +31,7 @@
 namespace faultline {
 namespace {
 
-constexpr const char* kCrowd = "crowd";
+using scenario::Verb;
 
 PlanOptions with_default(PlanOptions options, const std::string& flag, const std::string& text) {
   require<UsageError>(options.give_default(flag, text));
@@ -59,10 +59,9 @@ PlanOptions with_row(const PlanOptions& options, const std::string& name, Settin
   return with_default(options, "--set", fmt::format("{}", fmt::join(row, ",")));
 }
 
-bool has_step(const TestPlan& plan, std::string_view verbs) {
-  const scenario::Scenario read = require<UsageError>(scenario::steps_of(plan));
-  return std::ranges::any_of(all_steps(read.steps), [verbs](const scenario::Step* step) {
-    return scenario::is_among(step->verb, verbs);
+bool has_step(const TestPlan& plan, Verb::Known verb, std::string_view roles = {}) {
+  return std::ranges::any_of(all_steps(scenario::steps_of(plan)->steps), [&](const auto* step) {
+    return step->verb == verb && (roles.empty() || mentions(*step, roles));
   });
 }
 
@@ -100,9 +99,8 @@ class SweptCatalogue {
     const std::vector<SettingChoices> settings = open_settings();
     const std::vector<SettingChoices> rows = rows_with_all_pairs(settings);
     std::vector<Family> families(2, family_of(options_, ""));
-    const auto is_of_api = [](const std::string& name) { return name.starts_with("api-"); };
-    std::erase_if(families[0].names, is_of_api);
-    std::erase_if(families[1].names, std::not_fn(is_of_api));
+    std::erase_if(families[0].members, std::mem_fn(&Member::is_of_api));
+    std::erase_if(families[1].members, std::not_fn(&Member::is_of_api));
     const bool may_be_alone = target.min_nodes == 1 && usual_.nodes > 1 &&
                               !options_.is_typed("--nodes") && !avoids(avoided_nodes(1));
     if (may_be_alone)
@@ -121,7 +119,7 @@ class SweptCatalogue {
       const std::string& workload = target.workloads[i];
       if (avoids(avoided_workload(workload))) continue;
       later.push_back(plans_of(family_of(with_default(smallest.options, "--workload", workload),
-                                         smallest.suffix + " with " + workload, "maintain"),
+                                         smallest.suffix + " with " + workload, true),
                                last));
     }
     result_.plans = in_equal_shares(std::move(first));
@@ -131,11 +129,16 @@ class SweptCatalogue {
 
  private:
   using Plans = std::vector<TestPlan>;
+  struct Member {
+    std::string name;
+    bool is_of_api = false;
+    bool is_crowd = false;  // Clients work at their full rate, and there is no fault.
+  };
   // These scenarios are played with the same options, the cheapest first.
   struct Family {
     PlanOptions options;
     std::string suffix;  // of their names
-    std::vector<std::string> names = {};
+    std::vector<Member> members = {};
   };
 
   bool avoids(const std::string& name) const {
@@ -164,31 +167,38 @@ class SweptCatalogue {
     return all;
   }
 
-  // With `verb`, the family has only the scenarios with such a step.
   Family family_of(const PlanOptions& options, const std::string& suffix,
-                   std::string_view verb = {}) {
-    std::multimap<double, std::string> by_cost;
+                   bool needs_maintenance = false) {
+    std::multimap<double, NamedTest> by_cost;
     for (NamedTest& test : catalogue_tests(options, true)) {
       const TestPlan& plan = test.test.plan;
       if (test.why_skipped.empty()) test.why_skipped = why_avoided(plan);
       if (!test.why_skipped.empty() && suffix.empty())
         result_.skipped[test.name] = test.why_skipped;
-      if (!test.why_skipped.empty() || (!verb.empty() && !has_step(plan, verb))) continue;
-      // The first start is swept with the first scenario, which must show what a kill has left.
-      by_cost.emplace(test.name == "first-start" ? 0 : estimated_cost(plan), test.name);
+      if (test.why_skipped.empty() && (!needs_maintenance || has_step(plan, Verb::maintain)))
+        by_cost.emplace(estimated_cost(plan), test);
     }
     Family family{options, suffix};
-    for (const auto& [cost, name] : by_cost) family.names.push_back(name);
+    bool has_first = false;
+    for (const auto& [cost, test] : by_cost) {
+      const TestPlan& plan = test.test.plan;
+      // The first start is swept with the first scenario, which must show what a kill has left.
+      const bool is_first =
+          !test.is_of_api && has_step(plan, Verb::restart, "all") && !std::exchange(has_first, true);
+      family.members.insert(is_first ? family.members.begin() : family.members.end(),
+                            {test.name, test.is_of_api,
+                             !test.is_of_api && plan.nemeses.front() == "none"});
+    }
     return family;
   }
 
   Plans plans_of(const Family& family, const SettingChoices& row) {
     Plans plans;
-    for (const std::string& name : family.names) {
-      if (name != kCrowd) {
+    for (const auto& [name, is_of_api, is_crowd] : family.members) {
+      if (!is_crowd) {
         plans.push_back(survey(name, with_row(family.options, name, row), family.suffix));
       } else if (family.suffix.empty()) {
-        add_crowds(plans);
+        add_crowds(name, plans);
       }
     }
     return plans;
@@ -197,12 +207,12 @@ class SweptCatalogue {
   // Returns each scenario once more. They take turns with the rows, and each row gets at least one.
   Plans with_other_rows(const Family& family, const Plans& first,
                         std::span<const SettingChoices> rows) {
-    std::vector<std::string> names = family.names;
-    std::erase(names, kCrowd);
+    std::vector<Member> members = family.members;
+    std::erase_if(members, std::mem_fn(&Member::is_crowd));
     Plans plans;
-    if (rows.empty() || names.empty()) return plans;
-    for (std::size_t i = 0; i < std::max(names.size(), rows.size()); ++i) {
-      const std::string& name = names[i % names.size()];
+    if (rows.empty() || members.empty()) return plans;
+    for (std::size_t i = 0; i < std::max(members.size(), rows.size()); ++i) {
+      const std::string& name = members[i % members.size()].name;
       TestPlan again =
           survey(name, with_row(family.options, name, rows[i % rows.size()]), family.suffix);
       const auto played = std::ranges::find(first, again.scenario_name, &TestPlan::scenario_name);
@@ -216,15 +226,15 @@ class SweptCatalogue {
   // The crowd has no fault and costs most, so it is played once, with the default settings. But a
   // race between transactions may need thousands of them, and settings choose how they are locked.
   // So with transactions, each further choice of a setting gets a crowd of its own.
-  void add_crowds(Plans& plans) {
-    const TestPlan usual = plans.emplace_back(survey(kCrowd, options_, ""));
+  void add_crowds(const std::string& name, Plans& plans) {
+    const TestPlan usual = plans.emplace_back(survey(name, options_, ""));
     if (!is_of_transactions(usual_.workload) || !traits_of(usual_.environment).emulates_kernel)
       return;
     std::uint64_t seed = usual.seed;
     for (const std::vector<std::string>& choices : pool_for(usual_).settings) {
       for (const std::string& choice : std::span(choices).subspan(1)) {
         if (avoids(choice)) continue;
-        TestPlan plan = survey(kCrowd, with_default(options_, "--set", choice), " with " + choice);
+        TestPlan plan = survey(name, with_default(options_, "--set", choice), " with " + choice);
         plan.seed = ++seed;
         if (plan.settings != usual.settings) plans.push_back(std::move(plan));  // --set may fix it.
       }
@@ -251,10 +261,10 @@ class SweptCatalogue {
 TestPlan survey_of_file(const std::string& name, const PlanOptions& typed) {
   const PlanOptions options = in_virtual_time(typed, plan_of_options(name, typed));
   const TestPlan plan = survey_of(name, options);
-  if (has_step(plan, "strike trap") || !plan.first_strike.empty())
+  if (has_step(plan, Verb::strike) || has_step(plan, Verb::trap) || !plan.first_strike.empty())
     throw UsageError(printable(name) + ": a sweep adds the strike, so the scenario must have none");
   scenario::Scenario with_sequel = require<UsageError>(scenario::steps_of(plan));
-  with_sequel.steps.push_back({"writes"});
+  with_sequel.steps.push_back({Verb::writes});
   if (const auto obstacle = find_obstacle(with_sequel, plan))
     throw UsageError(printable(name) + ": a sweep adds writes, but " + obstacle->what);
   return sweep::with_recovery(plan);
