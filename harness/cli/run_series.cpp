@@ -20,37 +20,29 @@ std::string first_of(std::span<const std::uint64_t> seeds) {
 
 }  // namespace
 
-void RunSeries::add(std::uint64_t seed, Outcome outcome, bool is_known_failure) {
-  seeds_[outcome.verdict].push_back(seed);
-  ++done_;
-  known_ += is_known_failure ? 1 : 0;
-  broken_ += outcome.meets_requirements ? 0 : 1;
+void RunSeries::add(std::uint64_t seed, const Judgement& judgement, bool is_known_failure) {
+  seeds_[is_known_failure ? Verdict::valid : judgement.report.verdict].push_back(seed);
   last_ = seed;
-  outcome_.add(outcome);
-}
-
-void RunSeries::cut_short() {
-  cut_short_ = true;
-  outcome_.add({Verdict::unknown});
+  tally_.add(judgement.report.verdict, judgement.meets_requirements(), is_known_failure);
 }
 
 std::string RunSeries::reason() const {
-  if (outcome_.verdict != Verdict::valid) return summary();
-  if (done_ == 1 && known_ == 1) return "all failures of this run are known";
+  if (tally_.verdict() != Verdict::valid) return summary();
+  if (tally_.runs() == 1 && tally_.known == 1) return "all failures of this run are known";
   const std::string known =
-      known_ == 0 ? "" : fmt::format(", {} of them with known failures", known_);
-  const bool has_gaps = done_ > 0 && last_ - first_ + 1 != done_;
+      tally_.known == 0 ? "" : fmt::format(", {} of them with known failures", tally_.known);
+  const bool has_gaps = tally_.runs() > 0 && last_ - first_ + 1 != tally_.runs();
   const std::string seeds =
       has_gaps ? first_of(seeds_.at(Verdict::valid)) : fmt::format("{} to {}", first_, last_);
-  return fmt::format("all {} runs (seeds {}){}", done_, seeds, known);
+  return fmt::format("all {} runs (seeds {}){}", tally_.runs(), seeds, known);
 }
 
 void RunSeries::print_verdict() const {
   const std::string of_all = planned_ > 0 ? fmt::format(" of {}", planned_) : "";
-  if (cut_short_) fmt::print("\nInterrupted after {}{} runs\n", done_, of_all);
-  fmt::print("\n{}\n", verdict_line(outcome_.verdict, reason()));
-  if (broken_ > 0) {
-    fmt::print("REQUIREMENT NOT MET: in {} of {}\n", broken_, counted(done_, "run"));
+  if (tally_.missing > 0) fmt::print("\nInterrupted after {}{} runs\n", tally_.runs(), of_all);
+  fmt::print("\n{}\n", verdict_line(tally_.verdict(), reason()));
+  if (tally_.broken > 0) {
+    fmt::print("REQUIREMENT NOT MET: in {} of {}\n", tally_.broken, counted(tally_.runs(), "run"));
   }
 }
 
@@ -60,10 +52,10 @@ void RunSeries::print_places(const RunDirectory& last, const std::string& repeat
 }
 
 std::string RunSeries::summary() const {
-  const auto found = seeds_.find(outcome_.verdict);
+  const auto found = seeds_.find(tally_.verdict());
   if (found == seeds_.end()) return "the other runs did not take place";
   const std::vector<std::uint64_t>& seeds = found->second;
-  return fmt::format("{} of {} runs (seed{} {})", seeds.size(), done_, seeds.size() == 1 ? "" : "s",
+  return fmt::format("{} of {} runs (seed{} {})", seeds.size(), tally_.runs(), seeds.size() == 1 ? "" : "s",
                      first_of(seeds));
 }
 

@@ -98,7 +98,7 @@ class ScheduleFolder {
         runner_(runner_options()),
         series_(runner_, options.results, options.keep_all || options.json) {}
 
-  Results run() {
+  RunTally run(const ResultFiles& files) {
     for (const NamedTest& test : tests_) require_measurable(test.test.plan);
     if (is_catalogue_ && !options_.json) {
       const TestPlan& plan = tests_.front().test.plan;
@@ -118,10 +118,15 @@ class ScheduleFolder {
     }
     for (const NamedTest& test : skipped_) print_row(test.name, "skipped", test.why_skipped);
     print_failures();
-    if (done_ < tests_.size()) runner_.require_space(verdict_);
+    if (tally_.runs() < tests_.size()) runner_.require_space(tally_.verdict());
+    tally_.missing = tests_.size() - tally_.runs();
     const std::string reason = conclude();
     accepted_.print_absent(options_.json ? stderr : stdout);
-    return {"", verdict_, reason, std::move(runs_)};
+    if (tally_.broken > 0 && !options_.json)
+      fmt::print("REQUIREMENT NOT MET: in {} of {}\n", tally_.broken, counted(runs_.size(), "test"));
+    if (files.wanted()) files.write({"", tally_.verdict(), reason, std::move(runs_)});
+    if (!options_.json) files.print_places();
+    return tally_;
   }
 
  private:
@@ -143,7 +148,7 @@ class ScheduleFolder {
       const Judgement& judgement = done.judgement;
       const bool is_invalid = judgement.report.verdict == Verdict::invalid;
       const bool is_first = is_invalid && !std::exchange(has_shown_violation_, true);
-      const bool is_shown = verdict_ != Verdict::invalid && &done == &failures_.front().decisive;
+      const bool is_shown = tally_.verdict() != Verdict::invalid && &done == &failures_.front().decisive;
       if (!is_first && !is_shown && judgement.meets_requirements()) continue;
       fmt::print("\n{}, seed {}:\n", plan.scenario_name, plan.seed);
       is_first ? print_story(judgement, plan, done.run)
@@ -211,7 +216,7 @@ class ScheduleFolder {
     };
     run_as(test.name, {seeds.count, test_at, see, read});
     if (verdict != Verdict::invalid && whole < seeds.count) return;  // it is not done
-    ++done_;
+    tally_.add(verdict);
     if (is_catalogue_ && !options_.json) {
       const Judgement& judgement = shown->decisive.judgement;
       const bool is_valid = verdict == Verdict::valid;
@@ -222,13 +227,13 @@ class ScheduleFolder {
       if (!is_valid || !judgement.meets_requirements()) failures_.push_back(*shown);
     }
     if (verdict != Verdict::valid) failed_.emplace_back(verdict, test.name);
-    verdict_ = worst(verdict_, verdict);
   }
 
   // Reports what came of the test with one seed, or several in a row.
   Verdict verdict_of(const NamedTest& test, const ScheduleRuns& runs) {
     const auto& [plan, done, count, planned, seconds, was_cut_short] = runs;
     const Verdict verdict = done.judgement.report.verdict;
+    tally_.broken += done.judgement.meets_requirements() ? 0 : 1;
     rules_.add(rule_coverage_of(done.judgement.report));
     for (const auto& [name, is_reached] : situations_of(done.judgement.report))
       situations_[name] |= is_reached;
@@ -281,26 +286,25 @@ class ScheduleFolder {
   // Prints what came of them all, unless it is JSON, and returns the reason.
   std::string conclude() {
     constexpr std::size_t kMost = 5;
-    std::string reason = (done_ == 1 ? "" : "all ") + counted(done_, noun());
+    std::string reason = (tally_.runs() == 1 ? "" : "all ") + counted(tally_.runs(), noun());
     if (!failed_.empty()) {
       std::vector<std::string> names;
       for (const auto& [verdict, file] : failed_) {
-        if (verdict == verdict_) names.push_back(printable(file));
+        if (verdict == tally_.verdict()) names.push_back(printable(file));
       }
       const std::size_t count = names.size();
       if (count > kMost) names.resize(kMost), names.emplace_back("...");
       reason = fmt::format("{} of {} ({})", count, counted(tests_.size(), noun()),
                            fmt::join(names, ", "));
     }
-    if (done_ < tests_.size()) {
-      verdict_ = worst(verdict_, Verdict::unknown);
+    if (tally_.missing > 0) {
       reason = fmt::format("{}{} of {} did not take place", failed_.empty() ? "" : reason + "; ",
-                           tests_.size() - done_, counted(tests_.size(), noun()));
+                           tally_.missing, counted(tests_.size(), noun()));
     }
     if (!skipped_.empty()) reason += fmt::format("; {} more skipped", skipped_.size());
     if (options_.json) return reason;
     if (is_catalogue_) print_situations();
-    fmt::print("{}\n{}\n", rules_.paragraph(), verdict_line(verdict_, reason));
+    fmt::print("{}\n{}\n", rules_.paragraph(), verdict_line(tally_.verdict(), reason));
     return reason;
   }
 
@@ -321,8 +325,7 @@ class ScheduleFolder {
   const std::vector<NamedTest> skipped_;
   std::vector<ScheduleRuns> failures_;  // These are printed below the table of the catalogue.
   bool has_shown_violation_ = false;
-  std::size_t done_ = 0;  // schedules
-  Verdict verdict_ = Verdict::valid;
+  RunTally tally_;  // It counts tests, but each run that has broken a requirement.
   std::vector<std::pair<Verdict, std::string>> failed_;  // files
   std::vector<RunResult> runs_;
   RuleCoverage rules_;
@@ -340,18 +343,8 @@ std::string schedule_arguments(const std::string& file, const std::vector<std::s
   return arguments;
 }
 
-Outcome test_schedules(const ScheduleFolderOptions& options, const ResultFiles& files) {
-  Results results = ScheduleFolder(options).run();
-  const Verdict verdict = results.verdict;
-  const auto broken = std::ranges::count_if(results.runs, [](const RunResult& run) {
-    return !std::ranges::all_of(run.requirements, &RequirementResult::is_met);
-  });
-  if (broken > 0 && !options.json) {
-    fmt::print("REQUIREMENT NOT MET: in {} of {}\n", broken, counted(results.runs.size(), "test"));
-  }
-  if (files.wanted()) files.write(std::move(results));
-  if (!options.json) files.print_places();
-  return {verdict, broken == 0};
+RunTally test_schedules(const ScheduleFolderOptions& options, const ResultFiles& files) {
+  return ScheduleFolder(options).run(files);
 }
 
 }  // namespace faultline::cli

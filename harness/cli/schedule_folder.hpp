@@ -7,10 +7,10 @@
 #include <string>
 #include <vector>
 
-#include "harness/cli/outcome.hpp"
 #include "harness/cli/result_files.hpp"
 #include "harness/cli/series_options.hpp"
 #include "harness/recordings/scenario_tests.hpp"
+#include "harness/search/engine/run_tally.hpp"
 #include "harness/search/engine/runner.hpp"
 
 namespace faultline::cli {
@@ -37,8 +37,7 @@ struct ScheduleFolderOptions {
 std::string schedule_arguments(const std::string& file, const std::vector<std::string>& versions);
 
 // Runs all tests, those of a folder in the order of their names, whatever comes of the others.
-// Returns the worst outcome. Throws UsageError before anything is run, with
-// all mistakes, if one of them cannot be run, or if there is none.
-Outcome test_schedules(const ScheduleFolderOptions& options, const ResultFiles& files);
+// Throws UsageError before anything is run, with all mistakes, if one of them cannot be run, or if there is none.
+RunTally test_schedules(const ScheduleFolderOptions& options, const ResultFiles& files);
 
 }  // namespace faultline::cli

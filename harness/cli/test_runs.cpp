@@ -91,7 +91,7 @@ class TestRuns {
     if (options.known_failures) wanted_.plan.fail_fast = false;  // a run may show several
   }
 
-  Outcome run() {
+  RunTally run() {
     if (!options_.json && is_varied_series()) {
       fmt::print("{} ({}); options that are not given are random, by the seed\n",
                  wanted_.plan.target, wanted_.plan.environment);
@@ -114,9 +114,9 @@ class TestRuns {
     if ((count_ > 1 || !last_ || (!is_over_ && options_.known_failures)) && !options_.json)
       print_summary();
     flush_output();
-    if (!is_over_) runner_.require_space(series_.outcome().verdict);
+    if (!is_over_) runner_.require_space(series_.tally().verdict());
     conclude();
-    return series_.outcome();
+    return series_.tally();
   }
 
  private:
@@ -198,9 +198,9 @@ class TestRuns {
     const bool is_known =
         accepted_.accept(subject_of(test.plan.target, test.plan.workload), verdict, failures);
     record_rate(test, failures);
-    const Outcome outcome{is_known ? Verdict::valid : verdict, judgement.meets_requirements()};
+    const bool has_failed = verdict == Verdict::invalid && !is_known;
     rules_.add(rule_coverage_of(judgement.report));
-    series_.add(test.plan.seed, outcome, is_known);
+    series_.add(test.plan.seed, judgement, is_known);
     if (files_.wanted()) {
       runs_.push_back(result_of_all(test));
       runs_.back().is_known_failure = is_known;
@@ -210,23 +210,23 @@ class TestRuns {
     } else {
       if (is_varied_series()) print_varied_run(test.plan);
       print_run(test, is_drawn(test.plan, options_), count_ == 1, has_shown_violation_);
-      has_shown_violation_ |= outcome.verdict == Verdict::invalid;
+      has_shown_violation_ |= has_failed;
     }
     flush_output();
     accepted_.print_run(failures, options_.json ? stderr : stdout);
     last_ = test.decisive.run;
     if (!judgement.unsaved.empty()) throw SystemError(judgement.unsaved);
     whole_ += test.is_whole() && !(is_known && test.was_cut_short) ? 1 : 0;
-    const bool stops = outcome.verdict == Verdict::invalid && !options_.series.keep_going;
+    const bool stops = has_failed && !options_.series.keep_going;
     is_over_ = stops || whole_ == count_;
     return !is_over_;
   }
 
   void conclude() {
     // The reason of a single run says more than a summary.
-    const bool alone = runs_.size() == 1 && runs_.front().verdict == series_.outcome().verdict;
+    const bool alone = runs_.size() == 1 && runs_.front().verdict == series_.tally().verdict();
     const std::string reason = alone ? runs_.front().reason : series_.reason();
-    if (files_.wanted()) files_.write({"", series_.outcome().verdict, reason, std::move(runs_)});
+    if (files_.wanted()) files_.write({"", series_.tally().verdict(), reason, std::move(runs_)});
     if (!options_.json) files_.print_places();
     accepted_.print_absent(options_.json ? stderr : stdout);
   }
@@ -268,7 +268,7 @@ RunnerOptions runner_options(const TestOptions& options, const std::vector<TestP
   return runner;
 }
 
-Outcome run_test(const ScheduledTest& test, const TestOptions& options, const SeedsToTry& seeds,
+RunTally run_test(const ScheduledTest& test, const TestOptions& options, const SeedsToTry& seeds,
                  const ResultFiles& files) {
   TestRuns runs(test, options, seeds, files);
   if (!traits_of(test.plan.environment).runs_programs) watch_signals();

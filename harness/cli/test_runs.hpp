@@ -7,12 +7,12 @@
 #include <vector>
 
 #include "harness/cli/code_coverage.hpp"
-#include "harness/cli/outcome.hpp"
 #include "harness/cli/result_files.hpp"
 #include "harness/cli/search_options.hpp"
 #include "harness/cli/series_options.hpp"
 #include "harness/planning/plan_options.hpp"
 #include "harness/recordings/recorded_run.hpp"
+#include "harness/search/engine/run_tally.hpp"
 
 namespace faultline::cli {
 
@@ -37,7 +37,7 @@ struct TestOptions {
 RunnerOptions runner_options(const TestOptions& options, const std::vector<TestPlan>& tests,
                              std::size_t runs, bool is_virtual);
 
-Outcome run_test(const ScheduledTest& test, const TestOptions& options, const SeedsToTry& seeds,
+RunTally run_test(const ScheduledTest& test, const TestOptions& options, const SeedsToTry& seeds,
                  const ResultFiles& files);
 
 }  // namespace faultline::cli

@@ -115,7 +115,7 @@ coverage::SourceCoverage coverage_of_shards(const std::vector<std::string>& shar
 
 }  // namespace
 
-Outcome merge_shards(const MergeOptions& options, const CodeCoverage& code,
+RunTally merge_shards(const MergeOptions& options, const CodeCoverage& code,
                      const ResultFiles& files) {
   const std::vector<std::string> shards = shards_among(options.directories);
   std::vector<ShardJournal> journals;
@@ -166,7 +166,7 @@ Outcome merge_shards(const MergeOptions& options, const CodeCoverage& code,
     code.print_place(stdout);
   }
   print_accepted(accepted, merged.campaign, merged.records, options.json ? stderr : stdout);
-  return {summary.total.verdict(), summary.broken.empty()};
+  return summary.total;
 }
 
 }  // namespace faultline::cli

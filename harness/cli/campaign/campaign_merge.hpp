@@ -6,8 +6,8 @@
 #include <vector>
 
 #include "harness/cli/code_coverage.hpp"
-#include "harness/cli/outcome.hpp"
 #include "harness/cli/result_files.hpp"
+#include "harness/search/engine/run_tally.hpp"
 
 namespace faultline::cli {
 
@@ -22,7 +22,7 @@ struct MergeOptions {
 };
 
 // Throws UsageError or SystemError.
-Outcome merge_shards(const MergeOptions& options, const CodeCoverage& code,
+RunTally merge_shards(const MergeOptions& options, const CodeCoverage& code,
                      const ResultFiles& files);
 
 }  // namespace faultline::cli

@@ -142,7 +142,7 @@ class CampaignSession {
     setup_.shared = &shared;
     setup_.directory = shared.directory_of(shard_.index);
     // All shards name the same --junit and --summary, so only the merge writes a verdict there.
-    const Outcome own = search(ResultFiles("", {}));
+    const RunTally own = search(ResultFiles("", {}));
     if (has_seen_signal()) return kExitUnfinished;
     if (options_.only_surveys) return 0;
     // A shard that had no case to try is unknown by itself, but must not fail the job.
@@ -178,7 +178,7 @@ class CampaignSession {
     *time_ -= std::min(*time_, static_cast<Duration>(spent * static_cast<double>(kSecond)));
   }
 
-  Outcome search(const ResultFiles& files) {
+  RunTally search(const ResultFiles& files) {
     runner_options_.results = setup_.directory.string();
     if (options_.guided) {
       setup_.guide = &guide_.emplace(
@@ -315,7 +315,7 @@ class CampaignSession {
     flush_output();
   }
 
-  Outcome conclude(const Campaign& campaign, CampaignRunner& runs, Runner& runner,
+  RunTally conclude(const Campaign& campaign, CampaignRunner& runs, Runner& runner,
                    const CampaignProgress& progress, const ResultFiles& files) {
     const double spent = progress.seconds();
     const coverage::SourceCoverage code = stored_code();  // The runs of `shrink` do not count.
@@ -323,7 +323,6 @@ class CampaignSession {
       shrinking_->shrink(summarise(campaign, located_records(runs)), setup_.directory);
     const std::vector<RunRecord> records = located_records(runs);
     const CampaignSummary summary = summarise(campaign, records);
-    const Outcome outcome{summary.total.verdict(), summary.broken.empty()};
     if (!options_.shared) point_at_failure(summary, options_.results);
     write_campaign_files(files, campaign, records);
     // The shards of a shared folder leave the file for lcov to their merge.
@@ -339,7 +338,7 @@ class CampaignSession {
                           {"wall-seconds", spent}});
       print_change(state.code, stderr);
       print_accepted(accepted_, campaign, records, stderr);
-      return outcome;
+      return summary.total;
     }
     if (options_.verbose || campaign.is_only_sweep) {
       print_details(state, summary);
@@ -360,13 +359,13 @@ class CampaignSession {
     offer_debugger(summary);
     files.print_places();
     if (!options_.shared) code_->print_place(stdout);
-    if (summary.total.missing() > 0) {
+    if (summary.total.missing > 0) {
       fmt::print("  continue {}\n", options_.shared ? own_command(typed({"--only-surveys"}))
                                                     : resume_command(campaign, summary.total,
                                                                      setup_.directory.string()));
     }
     print_accepted(accepted_, campaign, records, stdout);
-    return outcome;
+    return summary.total;
   }
 
   const CampaignOptions& options_;

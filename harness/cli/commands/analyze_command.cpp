@@ -8,7 +8,6 @@
 
 #include "harness/cli/commands.hpp"
 #include "harness/cli/judgement_output.hpp"
-#include "harness/cli/outcome.hpp"
 #include "harness/cli/result_files.hpp"
 #include "harness/core/errors.hpp"
 #include "harness/core/tools/counted.hpp"
@@ -21,6 +20,7 @@
 #include "harness/registry/service_stacks.hpp"
 #include "harness/registry/template_target.hpp"
 #include "harness/report/content/report_json.hpp"
+#include "harness/search/engine/run_tally.hpp"
 #include "harness/session/judge.hpp"
 #include "harness/session/progress.hpp"
 
@@ -43,7 +43,7 @@ Judgement judge_again(const TestPlan& plan, const RunDirectory& run) {
   return require<UsageError>(std::move(judgement));
 }
 
-Outcome analyze(const AnalyzeOptions& options, const ResultFiles& files) {
+RunTally analyze(const AnalyzeOptions& options, const ResultFiles& files) {
   if (options.run && options.run->empty()) {
     refuse("analyze", "", "a run's directory, or its name below " + options.results);
   }
@@ -75,7 +75,9 @@ Outcome analyze(const AnalyzeOptions& options, const ResultFiles& files) {
     flush_output();
     fmt::print(stderr, "faultline: warning: {}\n", judgement.unsaved);
   }
-  return {report.verdict, judgement.meets_requirements()};
+  RunTally tally;
+  tally.add(report.verdict, judgement.meets_requirements());
+  return tally;
 }
 
 }  // namespace

@@ -34,6 +34,7 @@
 #include "harness/planning/maelstrom_plans.hpp"
 #include "harness/planning/plan_options.hpp"
 #include "harness/recordings/recorded_run.hpp"
+#include "harness/search/engine/run_tally.hpp"
 #include "harness/search/sources/series.hpp"
 #include "harness/session/virtual_recording.hpp"
 #include "targets/engine/folder/checked_json.hpp"
@@ -219,12 +220,12 @@ class MaelstromRuns {
  public:
   explicit MaelstromRuns(const MaelstromOptions& given) : given_(given), plan_(plan_of(given)) {}
 
-  Verdict run() {
+  RunTally run() {
     const std::uint64_t count = parse_whole("--test-count", given_.test_count, 1, kMostRuns);
     require<UsageError>(assemble_now());
     choose_environment();
     print_heading();
-    Verdict verdict = Verdict::valid;
+    RunTally tally;
     Runner runner({});
     const auto test_at = [this](std::size_t position) {
       ScheduledTest test{plan_, {}, true};
@@ -238,11 +239,12 @@ class MaelstromRuns {
       print_judgement(done.judgement, test.plan, done.run);
       flush_output();
       if (!done.judgement.unsaved.empty()) throw SystemError(done.judgement.unsaved);
-      verdict = worst(verdict, done.judgement.report.verdict);
-      return verdict != Verdict::invalid;
+      tally.add(done.judgement.report.verdict);
+      return tally.invalid == 0;
     };
     SeriesRunner(runner, given_.results, true).run({count, test_at, nullptr, print});
-    return verdict;
+    tally.missing = count - tally.runs();
+    return tally;
   }
 
  private:
@@ -353,7 +355,7 @@ std::shared_ptr<const MaelstromOptions> add_maelstrom_test(Command& maelstrom) {
                     "the arguments of the node's program, after --");
   command.run = [options] {
     try {
-      return exit_code(MaelstromRuns(*options).run());
+      return MaelstromRuns(*options).run().exit_code();
     } catch (const EnvironmentLost& lost) {
       throw SystemError(lost.what());
     }

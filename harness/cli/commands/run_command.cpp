@@ -135,8 +135,8 @@ class CommandRuns {
     RunnerOptions wanted = runner_options();
     wanted.tick = [&] {
       progress.show([&] {
-        return fmt::format("{} of {} failed after {:.0f} s", groups.failed(),
-                           counted(groups.seeds(), "seed"), progress.seconds());
+        return fmt::format("{} of {} failed after {:.0f} s", groups.tally().invalid,
+                           counted(groups.tally().runs(), "seed"), progress.seconds());
       });
     };
     prepare_for_workers();
@@ -145,7 +145,7 @@ class CommandRuns {
     CommandSeeds source(source_options(seeds_), [&](FinishedTrial run) {
       if (run.outcome.passes()) no_tests = end_of_command(run.outcome).text;
       groups.add(std::move(run));
-      return groups.failed() == 0 || !options_.fails_fast;
+      return groups.tally().invalid == 0 || !options_.fails_fast;
     });
     search(runner, source, options_.fails_fast ? Outcomes::in_order : Outcomes::as_they_end);
     progress.clear();
@@ -157,9 +157,9 @@ class CommandRuns {
     if (!no_tests.empty()) fmt::print(stderr, "{}\n", no_tests);
     for (FinishedTrial* const example : groups.examples()) command_.keep(*example);
     options_.json ? groups.print_json() : groups.print();
-    runner.require_space(groups.verdict());
+    runner.require_space(groups.tally().verdict());
     files.write(groups.results());
-    return exit_code(groups.verdict());
+    return groups.tally().exit_code();
   }
 
  private:

@@ -9,7 +9,6 @@
 #include <vector>
 
 #include "harness/cli/commands.hpp"
-#include "harness/cli/outcome.hpp"
 #include "harness/cli/plan_flags.hpp"
 #include "harness/cli/result_files.hpp"
 #include "harness/cli/schedule_folder.hpp"
@@ -22,6 +21,7 @@
 #include "harness/recordings/schedule_file.hpp"
 #include "harness/recordings/test_files.hpp"
 #include "harness/registry/registry.hpp"
+#include "harness/search/engine/run_tally.hpp"
 
 namespace faultline::cli {
 namespace {
@@ -94,7 +94,7 @@ bool names_several_tests(const TestOptions& options) {
          (options.scenario && std::filesystem::is_directory(*options.scenario, ignored));
 }
 
-Outcome test_several(const TestOptions& options, const SeedsToTry& seeds,
+RunTally test_several(const TestOptions& options, const SeedsToTry& seeds,
                      const ResultFiles& files) {
   std::vector<std::string> names = options.tests;
   if (names.empty()) names = {options.schedules ? *options.schedules : *options.scenario};
@@ -113,7 +113,7 @@ Outcome test_several(const TestOptions& options, const SeedsToTry& seeds,
                         files);
 }
 
-Outcome run_wanted(TestOptions& options, const ResultFiles& files) {
+RunTally run_wanted(TestOptions& options, const ResultFiles& files) {
   sort_tests(options);
   const SeedsToTry seeds = options.series.read(options.plan.is_typed("--seed"), kMostRuns);
   if (names_several_tests(options)) return test_several(options, seeds, files);
@@ -127,14 +127,14 @@ Outcome run_wanted(TestOptions& options, const ResultFiles& files) {
   return run_test(test, options, seeds, files);
 }
 
-Outcome test(TestOptions options) {
+RunTally test(TestOptions options) {
   const ResultFiles files("faultline test", options.files);
   try {
     return files.watch([&] {
       const CodeCoverage coverage(options.coverage);
-      const Outcome outcome = run_wanted(options, files);
+      const RunTally tally = run_wanted(options, files);
       coverage.conclude(files, options.json ? stderr : stdout);
-      return outcome;
+      return tally;
     });
   } catch (const EnvironmentLost& lost) {
     throw SystemError(lost.what());

@@ -56,13 +56,10 @@ void SeedGroups::add(FinishedTrial run) {
   const auto shared = std::make_shared<FinishedTrial>(std::move(run));
   const Report& report = shared->outcome.report();
   const std::uint64_t seed = shared->trial.test.plan.seed;
-  ++seeds_;
+  tally_.add(report.verdict);
   if (report.verdict == Verdict::valid && notes_.empty()) notes_ = shared->outcome.output;
-  if (report.verdict == Verdict::invalid) ++failed_;
-  if (report.verdict == Verdict::unknown) {
-    ++undecided_;
+  if (report.verdict == Verdict::unknown)
     add_to({}, {"undecided: " + report.reason, {seed}, shared});
-  }
   for (const Finding& finding : report.findings) {
     add_to({finding.kind, finding.identity},
            {finding.reason, {seed}, shared, &finding == report.findings.data()});
@@ -86,11 +83,6 @@ void SeedGroups::add_to(const Key& key, Group one) {
   group = std::move(one);
 }
 
-Verdict SeedGroups::verdict() const {
-  if (failed_ > 0) return Verdict::invalid;
-  return undecided_ > 0 || seeds_ == 0 || is_interrupted_ ? Verdict::unknown : Verdict::valid;
-}
-
 std::vector<const SeedGroups::Group*> SeedGroups::in_order() const {
   std::vector<const Group*> all;
   all.reserve(groups_.size());
@@ -111,14 +103,14 @@ std::vector<FinishedTrial*> SeedGroups::examples() const {
 }
 
 std::string SeedGroups::summary() const {
-  if (seeds_ == 0) return "no seed has ended";
-  std::string text = fmt::format("{} of {} failed", failed_, counted(seeds_, "seed"));
-  if (undecided_ > 0) text += fmt::format(", and {} had no result", undecided_);
-  if (is_interrupted_) return text + "; the search was interrupted";
+  if (tally_.runs() == 0) return "no seed has ended";
+  std::string text = fmt::format("{} of {} failed", tally_.invalid, counted(tally_.runs(), "seed"));
+  if (tally_.unknown > 0) text += fmt::format(", and {} had no result", tally_.unknown);
+  if (tally_.missing > 0) return text + "; the search was interrupted";
   const auto is_constant = [this](const auto& group) {
-    return group.second.seeds.size() == seeds_;
+    return group.second.seeds.size() == tally_.runs();
   };
-  if (failed_ < seeds_ || seeds_ == 1) return text;
+  if (tally_.invalid < tally_.runs() || tally_.runs() == 1) return text;
   return text + (std::ranges::any_of(groups_, is_constant)
                      ? ": the command fails under every seed, so it is not flaky; does it pass "
                        "without faultline?"
@@ -129,15 +121,15 @@ std::string SeedGroups::headline_of(const Group& group) const {
   constexpr std::size_t kMaxSeeds = 8;
   const std::span seeds = group.seeds;
   return fmt::format("{} under {} ({}{})", group.what,
-                     seeds.size() == seeds_ && seeds_ > 1
+                     seeds.size() == tally_.runs() && tally_.runs() > 1
                          ? "every seed"
-                         : fmt::format("{} of {}", seeds.size(), counted(seeds_, "seed")),
+                         : fmt::format("{} of {}", seeds.size(), counted(tally_.runs(), "seed")),
                      fmt::join(seeds.first(std::min(seeds.size(), kMaxSeeds)), ", "),
                      seeds.size() > kMaxSeeds ? ", ..." : "");
 }
 
 Results SeedGroups::results() const {
-  Results all{"", verdict(), summary(), {}};
+  Results all{"", tally_.verdict(), summary(), {}};
   for (const Group* const group : in_order()) {
     const TrialOutcome& example = group->example->outcome;
     all.runs.push_back(
@@ -172,7 +164,7 @@ void SeedGroups::print() const {
     for (std::string line; std::getline(notes, line);) fmt::print("  {}\n", line);
     fmt::print("{}", next_steps_of(example));
   }
-  fmt::print("\n{}\n", verdict_line(verdict(), summary()));
+  fmt::print("\n{}\n", verdict_line(tally_.verdict(), summary()));
 }
 
 void SeedGroups::print_json() const {
@@ -184,10 +176,10 @@ void SeedGroups::print_json() const {
                       {"run", example.outcome.directory},
                       {"repeat", repeat_of_seed(example)}});
   }
-  fmt::print("{}\n", dump_line({{"verdict", to_string(verdict())},
+  fmt::print("{}\n", dump_line({{"verdict", to_string(tally_.verdict())},
                                 {"reason", summary()},
-                                {"seeds", seeds_},
-                                {"failed", failed_},
+                                {"seeds", tally_.runs()},
+                                {"failed", tally_.invalid},
                                 {"groups", groups}}));
 }
 

@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "harness/report/results.hpp"
+#include "harness/search/engine/run_tally.hpp"
 #include "harness/search/engine/trial.hpp"
 
 namespace faultline::cli {
@@ -17,11 +18,8 @@ class SeedGroups {
  public:
   void add(FinishedTrial run);
   // Notes that a signal has ended the search, which is then not valid.
-  void interrupt() { is_interrupted_ = true; }
-
-  std::size_t seeds() const { return seeds_; }
-  std::size_t failed() const { return failed_; }
-  Verdict verdict() const;
+  void interrupt() { ++tally_.missing; }
+  const RunTally& tally() const { return tally_; }
 
   // Returns each example once. That of the largest group comes last.
   std::vector<FinishedTrial*> examples() const;
@@ -48,10 +46,7 @@ class SeedGroups {
 
   std::map<Key, Group> groups_;
   std::string notes_;
-  std::size_t seeds_ = 0;
-  std::size_t failed_ = 0;
-  std::size_t undecided_ = 0;
-  bool is_interrupted_ = false;
+  RunTally tally_;
 };
 
 // Returns the lines that say where a stored run of a command is, and what can be done with it.

@@ -136,9 +136,7 @@ void CampaignRunner::add_sources() {
 
 const RunSource& CampaignRunner::source_of(const RunRecord& record) const {
   if (record.swept) return record.swept->number > 0 ? cases_ : scenarios_;
-  const auto rounds = record.dimensions.find("walk");
-  const bool is_timed = rounds != record.dimensions.end() && rounds->second == "0";
-  return record.first_reached || (setup_.mixes_kinds && is_timed) ? timed_ : drawn_;
+  return record.first_reached || (setup_.mixes_kinds && !record.is_walk) ? timed_ : drawn_;
 }
 
 void CampaignRunner::count(const RunRecord& record) {

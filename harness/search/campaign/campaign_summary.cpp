@@ -37,14 +37,14 @@ Json to_json(const RunCounts& counts) {
   Json faults = Json::object();
   for (const auto& [kind, times] : counts.faults) faults[kind] = times;
   Json json{{"verdict", to_string(counts.verdict())},
-            {"planned", counts.planned},
+            {"planned", counts.planned()},
             {"runs", counts.runs()},
             {"valid", counts.valid},
             {"invalid", counts.invalid},
             {"unknown", counts.unknown},
             {"known-failures", counts.known},
             {"broken-requirements", counts.broken},
-            {"missing", counts.missing()},
+            {"missing", counts.missing},
             {"ops", counts.ops},
             {"seconds", counts.seconds},
             {"faults", std::move(faults)}};
@@ -120,19 +120,14 @@ void add_sweep(const Campaign& campaign, const std::vector<RunRecord>& records,
   if (!campaign.is_only_sweep || (campaign.timed && coverage.cases.done > 0)) return;
   const std::size_t missing =
       std::max<std::size_t>(coverage.left_in_shard, coverage.cases.done == 0 ? 1 : 0);
-  summary.cells.front().counts.planned += missing;
-  summary.total.planned += missing;
+  summary.cells.front().counts.missing += missing;
+  summary.total.missing += missing;
 }
 
 }  // namespace
 
-void RunCounts::add(const RunRecord& record) {
-  switch (record.verdict) {
-    case Verdict::valid: ++valid; break;
-    case Verdict::unknown: ++unknown; break;
-    case Verdict::invalid: ++(record.is_known_failure ? known : invalid); break;
-  }
-  if (!record.broken.empty()) ++broken;
+void RunCounts::add_record(const RunRecord& record) {
+  add(record.verdict, record.broken.empty(), record.is_known_failure);
   for (const auto& [kind, times] : record.coverage.faults) faults[kind] += times;
   for (const auto& [name, is_reached] : record.coverage.goals) goals[name] += is_reached ? 1 : 0;
   for (const auto& [name, is_reached] : record.coverage.situations)
@@ -142,11 +137,6 @@ void RunCounts::add(const RunRecord& record) {
   ops += record.ops;
   seconds += record.seconds;
   cpu_seconds += record.cpu_seconds;
-}
-
-Verdict RunCounts::verdict() const {
-  if (invalid > 0) return Verdict::invalid;
-  return planned == 0 || unknown > 0 || missing() > 0 ? Verdict::unknown : Verdict::valid;
 }
 
 CampaignSummary summarise(const Campaign& campaign, const std::vector<RunRecord>& records) {
@@ -167,8 +157,8 @@ CampaignSummary summarise(const Campaign& campaign, const std::vector<RunRecord>
     const bool has_failed = record != nullptr && record->verdict != Verdict::valid;
     if (has_failed && !record->is_known_failure) failed.push_back(*record);
     for (RunCounts* counts : {&summary.cells[run.cell].counts, &summary.total}) {
-      ++counts->planned;
-      if (record != nullptr) counts->add(*record);
+      counts->missing += record == nullptr ? 1 : 0;
+      if (record != nullptr) counts->add_record(*record);
     }
   }
   for (std::size_t i = 0; i < campaign.cells.size(); ++i) {

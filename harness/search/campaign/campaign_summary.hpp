@@ -11,19 +11,14 @@
 
 #include "harness/core/verdict.hpp"
 #include "harness/search/campaign/failure_causes.hpp"
+#include "harness/search/engine/run_tally.hpp"
 #include "harness/search/records/campaign.hpp"
 #include "harness/search/sources/seed_set.hpp"
 #include "harness/search/sweep/coverage.hpp"
 
 namespace faultline {
 
-struct RunCounts {
-  std::size_t planned = 0;
-  std::size_t valid = 0;
-  std::size_t invalid = 0;
-  std::size_t unknown = 0;
-  std::size_t known = 0;   // that are invalid in ways that are known, and in no other
-  std::size_t broken = 0;  // of all of them, those that did not keep a limit of --require
+struct RunCounts : RunTally {
   std::int64_t ops = 0;
   double seconds = 0;                               // on the wall, of all runs together
   std::map<std::string, std::int64_t> faults = {};  // that were injected, by kind
@@ -36,12 +31,9 @@ struct RunCounts {
   // leave them out; see RunRecord::is_optional.
   std::size_t unplayed = 0;
 
-  std::size_t runs() const { return valid + invalid + unknown + known; }
-  std::size_t missing() const { return planned - runs(); }
-  void add(const RunRecord& record);
-  // The worst of the runs; what a missing one would have shown is not known. None is missing from a
-  // campaign that ends when its time is up.
-  Verdict verdict() const;
+  // None is missing from a campaign that ends when its time is up.
+  std::size_t planned() const { return runs() + missing; }
+  void add_record(const RunRecord& record);
 };
 
 struct CellSummary {

@@ -39,6 +39,7 @@ bool DrawnRuns::see(FinishedTrial finished) {
   const TrialOutcome& outcome = finished.outcome;
   const CampaignRun run = seeds_.campaign.run(finished.trial.id);
   RunRecord record = record_of(seeds_.campaign, finished);
+  record.is_walk = plan.is_walk();
   record.repeat = repeat_arguments(plan);
   if (traits_of(plan.environment).emulates_kernel) record.dimensions = dimensions_of(plan);
   record.ingredients = seeds_.searches[run.cell].end(run.position, plan, outcome);

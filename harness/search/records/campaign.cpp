@@ -262,6 +262,7 @@ Json to_json(const RunRecord& record) {
             {"seconds", record.seconds}, {"kept", record.kept},
             {"repeat", record.repeat}};
   if (record.swept) json["sweep"] = to_json(*record.swept);
+  if (record.is_walk) json["walk"] = true;
   if (record.is_adopted) json["adopted"] = true;
   if (!record.system.empty()) json["system"] = record.system;
   if (record.cpu_seconds > 0) json["cpu-seconds"] = record.cpu_seconds;
@@ -294,6 +295,7 @@ Result<RunRecord> record_from_json(const Json& json, const Campaign& campaign) {
   fields.read("kept", record.kept);
   fields.read("repeat", record.repeat);
   if (fields.has("system")) fields.read("system", record.system);
+  if (fields.has("walk")) fields.read("walk", record.is_walk);
   if (fields.has("adopted")) fields.read("adopted", record.is_adopted);
   if (fields.has("cpu-seconds")) fields.read("cpu-seconds", record.cpu_seconds);
   if (fields.has("ingredients")) fields.read("ingredients", record.ingredients);

@@ -130,6 +130,7 @@ struct RunRecord {
   // It has these only if its campaign steers away from frequent failures.
   std::map<std::string, int> ingredients = {};
   std::map<std::string, std::string> dimensions = {};  // of a run of programs in virtual time
+  bool is_walk = false;
   std::optional<sweep::Label> swept = {};              // A random run has none.
   // Beside random runs a sweep need not be complete. So there, an unknown run without a strike only
   // lowers the coverage. This is not stored.

@@ -74,7 +74,7 @@ TEST(Campaign, WhatHadNoTimeIsNotMissing) {
   const CampaignSummary summary = summarise(timed, {record(timed, 0, Verdict::valid)});
   EXPECT_EQ(summary.total.verdict(), Verdict::valid);
   EXPECT_EQ(summary.total.runs(), 1U);
-  EXPECT_EQ(summary.total.missing(), 0U);
+  EXPECT_EQ(summary.total.missing, 0U);
   EXPECT_EQ(summary.cells[1].counts.verdict(), Verdict::unknown) << "that cell was not tested";
   EXPECT_EQ(summarise(timed, {}).total.verdict(), Verdict::unknown);
   EXPECT_EQ(summarise(timed, {record(timed, 1, Verdict::invalid)}).total.verdict(),
@@ -235,10 +235,10 @@ TEST(CampaignSummary, CountsEachCell) {
   ASSERT_EQ(summary.cells.size(), 2U);
   const CellSummary& first = summary.cells[0];
   EXPECT_EQ(first.name, "cell0");
-  EXPECT_EQ(first.counts.planned, 4U);
+  EXPECT_EQ(first.counts.planned(), 4U);
   EXPECT_EQ(first.counts.valid, 3U);
   EXPECT_EQ(first.unknown.text(), "2");
-  EXPECT_EQ(first.counts.missing(), 0U);
+  EXPECT_EQ(first.counts.missing, 0U);
   EXPECT_EQ(first.counts.ops, 40);
   EXPECT_DOUBLE_EQ(first.counts.seconds, 2);
   EXPECT_EQ(first.counts.verdict(), Verdict::unknown);
@@ -246,9 +246,9 @@ TEST(CampaignSummary, CountsEachCell) {
   EXPECT_EQ(second.invalid.text(), "1-2");
   EXPECT_EQ(second.missing.text(), "3-4");
   EXPECT_EQ(second.counts.verdict(), Verdict::invalid);
-  EXPECT_EQ(summary.total.planned, 8U);
+  EXPECT_EQ(summary.total.planned(), 8U);
   EXPECT_EQ(summary.total.runs(), 6U);
-  EXPECT_EQ(summary.total.missing(), 2U);
+  EXPECT_EQ(summary.total.missing, 2U);
   EXPECT_EQ(summary.total.verdict(), Verdict::invalid);
 }
 
@@ -293,7 +293,7 @@ TEST(Merge, ShardsMakeTheWhole) {
   journals.pop_back();
   const auto part = merge(journals, Builds::same);
   ASSERT_TRUE(part);
-  EXPECT_EQ(summarise(part->campaign, part->records).total.missing(), 7U);
+  EXPECT_EQ(summarise(part->campaign, part->records).total.missing, 7U);
 }
 
 TEST(Merge, OfARunDoneTwiceTheWorstCounts) {

@@ -50,17 +50,17 @@ std::string reason_of(const CampaignSummary& summary) {
     const std::size_t number = verdict == Verdict::invalid ? total.invalid : total.unknown;
     reason = fmt::format("{} of {}", number, counted(total.runs(), "run"));
   }
-  if (summary.swept && total.missing() > 0 && summary.cells.front().missing.empty()) {
+  if (summary.swept && total.missing > 0 && summary.cells.front().missing.empty()) {
     const bool has_none = summary.swept->knows_cases && summary.swept->left_in_shard == 0;
     if (total.invalid + total.unknown == 0)
       reason = has_none ? "there was no case to try" : "no run has failed so far";
-  } else if (total.planned == 0) {
+  } else if (total.planned() == 0) {
     reason = "no run was completed: give the campaign more time or more seeds";
-  } else if (total.missing() > 0 && total.invalid + total.unknown == 0) {
+  } else if (total.missing > 0 && total.invalid + total.unknown == 0) {
     reason =
-        fmt::format("{} of {} did not take place", total.missing(), counted(total.planned, "run"));
-  } else if (total.missing() > 0) {
-    reason += fmt::format("; {} more did not take place", total.missing());
+        fmt::format("{} of {} did not take place", total.missing, counted(total.planned(), "run"));
+  } else if (total.missing > 0) {
+    reason += fmt::format("; {} more did not take place", total.missing);
   }
   if (total.unplayed > 0) reason += fmt::format("; {} more could not be played", total.unplayed);
   return summary.swept ? reason + "; " + sweep_conclusion(*summary.swept) : reason;

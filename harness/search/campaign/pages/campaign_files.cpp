@@ -55,8 +55,8 @@ JUnitCase case_of(const RunRecord& record) {
 }
 
 JUnitCase missing_case(const CellSummary& cell) {
-  const std::string message = fmt::format("{} of {} did not take place", cell.counts.missing(),
-                                          counted(cell.counts.planned, "run"));
+  const std::string message = fmt::format("{} of {} did not take place", cell.counts.missing,
+                                          counted(cell.counts.planned(), "run"));
   return {
       "runs that did not take place",
       0,
@@ -69,7 +69,7 @@ JUnitCase missing_case(const CellSummary& cell) {
 // Returns the test case of a combination of which no run was completed in time. It is an error if
 // no other combination had one either.
 JUnitCase untested_case(const CampaignSummary& summary) {
-  const bool none = summary.total.planned == 0;
+  const bool none = summary.total.planned() == 0;
   const std::string message = "no run was completed";
   return {"all seeds", 0,       none ? JUnitOutcome::error : JUnitOutcome::skipped,
           "untested",  message, message + "\n"};
@@ -124,7 +124,7 @@ std::string cells_table(const CampaignSummary& summary) {
     return markdown_row({name, std::to_string(counts.runs() + counts.unplayed),
                          std::to_string(counts.valid), std::to_string(counts.invalid),
                          std::to_string(counts.unknown + counts.unplayed),
-                         std::to_string(counts.missing()), std::to_string(counts.ops), seeds,
+                         std::to_string(counts.missing), std::to_string(counts.ops), seeds,
                          markdown_text(faults_text(counts))});
   };
   std::size_t shown = 0;
@@ -188,8 +188,8 @@ std::string junit_of(const Campaign& campaign, const std::vector<RunRecord>& rec
     if (const std::string faults = faults_text(cell.counts); !faults.empty()) {
       suites[i].properties.emplace_back(kFaultsFact, faults);
     }
-    if (cell.counts.missing() > 0) suites[i].cases.push_back(missing_case(cell));
-    if (cell.counts.planned == 0) suites[i].cases.push_back(untested_case(summary));
+    if (cell.counts.missing > 0) suites[i].cases.push_back(missing_case(cell));
+    if (cell.counts.planned() == 0) suites[i].cases.push_back(untested_case(summary));
   }
   if (summary.swept) {
     const std::string text = sweep_conclusion(*summary.swept);

@@ -243,11 +243,11 @@ Json about(const CampaignState& state) {
 }
 
 std::string caution(const CampaignState& state, const RunCounts& total) {
-  if (total.missing() == 0) return {};
+  if (total.missing == 0) return {};
   const auto now = std::chrono::system_clock::now().time_since_epoch();
   std::string text =
       fmt::format("Not complete: {} of {} had not taken place when this page was written, at {}.",
-                  total.missing(), counted(total.planned, "run"),
+                  total.missing, counted(total.planned(), "run"),
                   utc(std::chrono::duration_cast<std::chrono::milliseconds>(now).count()));
   if (would_stop(state.campaign, total)) {
     text += " Without --keep-going a campaign stops at its first invalid run.";
@@ -258,7 +258,7 @@ std::string caution(const CampaignState& state, const RunCounts& total) {
 Json commands(const CampaignState& state, const RunCounts& total) {
   Json commands = Json::array();
   const std::string resume = resume_command(state.campaign, total, state.directory);
-  if (total.missing() > 0 && !resume.empty()) commands.push_back({"continue", resume});
+  if (total.missing > 0 && !resume.empty()) commands.push_back({"continue", resume});
   if (!state.campaign.command.empty()) {
     commands.push_back({"repeat", own_command(state.campaign.command)});
   }
