@@ -133,7 +133,8 @@ Section steps_section() {
     section.rows.push_back({std::string(name), doc, {{"fields", fields}, {"faults", faults}}});
   };
   for (const scenario::VerbForm& verb : scenario::verbs()) add(verb.name, verb);
-  add("write", scenario::verb_of({scenario::Verb::write}));  // Every function of a workload has these fields.
+  add("write", scenario::verb_of(
+                   {scenario::Verb::write}));  // Every function of a workload has these fields.
   return section;
 }
 

@@ -1,15 +1,16 @@
 #include "harness/cli/plan_flags.hpp"
 
 #include <utility>
-#include <variant>
 
 #include "harness/cli/command_line.hpp"
 #include "harness/core/tools/own_command.hpp"
+#include "harness/plan/spellings.hpp"
+#include "harness/planning/request_checks.hpp"
 #include "harness/registry/registry.hpp"
 
 namespace faultline::cli {
 
-void add_plan_options(PlanOptions& options, Command& command) {
+void PlanFlags::add_to(Command& command) {
   using enum PlanOption::Group;
   constexpr const char* kCluster = "Cluster, load and faults";
   constexpr std::pair<PlanOption::Group, const char*> kHeadings[] = {
@@ -20,28 +21,46 @@ void add_plan_options(PlanOptions& options, Command& command) {
       {machines, "Machines reached over SSH"},
       {cluster, kCluster},
       {experiments, kCluster},
-      {output, kOutputOptions}};
+      {output, kOutputOptions},
+      {retired, ""}};
+  typed_.resize(spellings().size());
   for (const auto& [group, heading] : kHeadings) {
-    for (const PlanOption& option : plan_options()) {
-      if (option.group != group || option.doc == nullptr) continue;
-      const auto add = [&](auto* variable) {
-        return &command.add_value(option.flag, *variable,
-                                  option.value == nullptr ? "" : option.value, option.doc);
-      };
-      Option* const added = std::visit(add, options.variable(option.flag));
-      added->group = heading;
-      if (option.has(PlanOption::shows_default)) added->standard = default_text(option);
+    for (std::size_t i = 0; i < typed_.size(); ++i) {
+      const Spelling& spelling = spellings()[i];
+      const PlanOption& option = *spelling.option;
+      if (option.group != group) continue;
+      Option& added = command.add_value(spelling.flag, typed_[i].text,
+                                        option.is_switch() ? "" : option.value, spelling.doc);
+      if (option.is_switch()) added.variable = &typed_[i].is_on;
+      if (option.has(PlanOption::repeatable)) added.variable = &typed_[i].texts;
+      added.group = spelling.is_in_help ? heading : "";
+      if (option.has(PlanOption::shows_default)) added.standard = text_of(option, TestPlan());
     }
     if (group == containers) add_images_option(command, heading);
   }
 }
 
-TestPlan plan_of(const std::string& arguments) {
+Request PlanFlags::request(OptionSet ignored) const {
+  Request request;
+  for (std::size_t i = 0; i < typed_.size(); ++i) {
+    auto [is_on, text, texts] = typed_[i];
+    if (is_on || text) texts = {text.value_or("true")};
+    if (!texts.empty() && !ignored[spellings()[i].option->row()])
+      give(request, spellings()[i].flag, texts);
+  }
+  return request;
+}
+
+Request request_of(const std::string& arguments) {
   Command program{"faultline", ""};
-  PlanOptions options;
-  add_plan_options(options, program.add_command("test", ""));
+  PlanFlags flags;
+  flags.add_to(program.add_command("test", ""));
   read_arguments(program, shell_words(arguments));
-  return options.plan();
+  return flags.request();
+}
+
+TestPlan plan_of(const std::string& arguments) {
+  return plan_for(for_single_run(request_of(arguments)));
 }
 
 void add_images_option(Command& command, const char* group) {

@@ -1,18 +1,35 @@
-// Adds the options of a plan (harness/plan/options.hpp) to a command.
+// PlanFlags: adds the options of a plan (harness/plan/options.hpp) to a command, and makes a
+// request of what was typed.
 #pragma once
 
+#include <optional>
 #include <string>
+#include <vector>
 
 #include "harness/cli/command.hpp"
-#include "harness/planning/plan_options.hpp"
+#include "harness/plan/request.hpp"
 
 namespace faultline::cli {
 
-// The command keeps pointers into `options`, which may be copied once they are read, and not moved.
-void add_plan_options(PlanOptions& options, Command& command);
+class PlanFlags {
+ public:
+  // The command keeps pointers into this object, which may be copied once they are read.
+  void add_to(Command& command);
+  // Throws UsageError if a flag that is not `ignored` has a wrong value.
+  Request request(OptionSet ignored = {}) const;
 
-// Returns the plan that `faultline test ...` runs, the reverse of repeat_arguments(). Throws
+ private:
+  struct Typed {
+    bool is_on = false;
+    std::optional<std::string> text;
+    std::vector<std::string> texts;
+  };
+  std::vector<Typed> typed_;  // by spelling
+};
+
+// These take the words of `faultline test ...`, as repeat_arguments() makes them. They throw
 // UsageError.
+Request request_of(const std::string& arguments);
 TestPlan plan_of(const std::string& arguments);
 
 // Adds --images, which says where this machine has the images of runs in virtual time.

@@ -55,8 +55,8 @@ std::string RunSeries::summary() const {
   const auto found = seeds_.find(tally_.verdict());
   if (found == seeds_.end()) return "the other runs did not take place";
   const std::vector<std::uint64_t>& seeds = found->second;
-  return fmt::format("{} of {} runs (seed{} {})", seeds.size(), tally_.runs(), seeds.size() == 1 ? "" : "s",
-                     first_of(seeds));
+  return fmt::format("{} of {} runs (seed{} {})", seeds.size(), tally_.runs(),
+                     seeds.size() == 1 ? "" : "s", first_of(seeds));
 }
 
 }  // namespace faultline::cli

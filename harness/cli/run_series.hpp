@@ -28,7 +28,9 @@ class RunSeries {
   // "1 of 3 runs (seed 3)"
   std::string reason() const;
   void print_verdict() const;
-  std::size_t size() const { return planned_ > 0 ? static_cast<std::size_t>(planned_) : tally_.runs(); }
+  std::size_t size() const {
+    return planned_ > 0 ? static_cast<std::size_t>(planned_) : tally_.runs();
+  }
   // `repeat` is the command of the whole series.
   void print_places(const RunDirectory& last, const std::string& repeat) const;
 

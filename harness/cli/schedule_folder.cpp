@@ -20,6 +20,7 @@
 #include "harness/core/tools/utf8.hpp"
 #include "harness/failures/accepted_failures.hpp"
 #include "harness/plan/flag_values.hpp"
+#include "harness/plan/spellings.hpp"
 #include "harness/planning/assembly.hpp"
 #include "harness/recordings/schedule_file.hpp"
 #include "harness/recordings/test_files.hpp"
@@ -58,15 +59,15 @@ std::vector<NamedTest> read_all(const ScheduleFolderOptions& options) {
   std::vector<std::string> mistakes;
   const std::vector<TestFile> files = files_of(options);
   if (std::ranges::none_of(files, &TestFile::is_scenario)) options.refuse_plan_flags();
-  Fields flags = options.plan.given();
-  flags.erase("--versions");
+  const std::vector<std::string> flags =
+      flags_of(options.request, ~option_set(&TestPlan::versions));
   if (!flags.empty() && !std::ranges::all_of(files, &TestFile::is_scenario))
     fmt::print(stderr, "note: only the scenarios take {}; a schedule has its own plan\n",
                fmt::join(flags, ", "));
   for (const auto& [file, is_scenario] : files) {
     if (is_scenario) {
       try {
-        tests.push_back(named_test(file, open_scenario(file, options.plan)));
+        tests.push_back(named_test(file, open_scenario(file, options.request)));
       } catch (const UsageError& mistake) {
         mistakes.emplace_back(mistake.what());
       }
@@ -74,7 +75,7 @@ std::vector<NamedTest> read_all(const ScheduleFolderOptions& options) {
     }
     const Result<Source> source = Source::open(file);
     Result<ScheduledTest> test =
-        source ? read_schedule(*source, options.plan.given_versions()) : source.error();
+        source ? read_schedule(*source, options.request.values.versions) : source.error();
     if (!test) {
       mistakes.push_back(test.error().message);
     } else if (const auto parts = assemble(test->plan); !parts) {
@@ -92,7 +93,7 @@ class ScheduleFolder {
   explicit ScheduleFolder(const ScheduleFolderOptions& options)
       : options_(options),
         is_catalogue_(options.is_of_scenarios && options.names.front() == "all"),
-        tests_(is_catalogue_ ? catalogue_tests(options.plan) : read_all(options)),
+        tests_(is_catalogue_ ? catalogue_tests(options.request) : read_all(options)),
         skipped_(take_skipped()),
         accepted_(options.known_failures),
         runner_(runner_options()),
@@ -123,7 +124,8 @@ class ScheduleFolder {
     const std::string reason = conclude();
     accepted_.print_absent(options_.json ? stderr : stdout);
     if (tally_.broken > 0 && !options_.json)
-      fmt::print("REQUIREMENT NOT MET: in {} of {}\n", tally_.broken, counted(runs_.size(), "test"));
+      fmt::print("REQUIREMENT NOT MET: in {} of {}\n", tally_.broken,
+                 counted(runs_.size(), "test"));
     if (files.wanted()) files.write({"", tally_.verdict(), reason, std::move(runs_)});
     if (!options_.json) files.print_places();
     return tally_;
@@ -148,7 +150,8 @@ class ScheduleFolder {
       const Judgement& judgement = done.judgement;
       const bool is_invalid = judgement.report.verdict == Verdict::invalid;
       const bool is_first = is_invalid && !std::exchange(has_shown_violation_, true);
-      const bool is_shown = tally_.verdict() != Verdict::invalid && &done == &failures_.front().decisive;
+      const bool is_shown =
+          tally_.verdict() != Verdict::invalid && &done == &failures_.front().decisive;
       if (!is_first && !is_shown && judgement.meets_requirements()) continue;
       fmt::print("\n{}, seed {}:\n", plan.scenario_name, plan.seed);
       is_first ? print_story(judgement, plan, done.run)
@@ -196,7 +199,8 @@ class ScheduleFolder {
       ScheduledTest next = test.test;
       if (seeds.listed) next.runs = 1;
       next.plan.seed = seeds.at(position, next.plan.seed, next.runs);
-      if (test.plan_of) next.plan = test.plan_of(next.plan.seed);
+      if (test.plan_of && (seeds.listed || options_.seeds.count > 1))
+        next.plan = test.plan_of(next.plan.seed);
       if (options_.known_failures) next.plan.fail_fast = false;  // a run may show several
       return next;
     };
@@ -244,7 +248,7 @@ class ScheduleFolder {
     if (!often.empty()) result.facts.emplace_back("runs", often);
     if (!test.plan_of)
       result.repeat =
-          test_command(schedule_arguments(test.name, options_.plan.given_versions()), done.run);
+          test_command(schedule_arguments(test.name, options_.request.values.versions), done.run);
     const RunFailures failures = failures_of(plan, done.judgement.report);
     const bool is_known =
         accepted_.accept(subject_of(plan.target, plan.workload), verdict, failures);

@@ -19,7 +19,7 @@ struct ScheduleFolderOptions {
   std::vector<std::string> names;  // These are files, folders, scenarios of the catalogue or "all".
   // A folder was given as --scenario, so every YAML file in it must be a scenario.
   bool is_of_scenarios = false;
-  const PlanOptions& plan;                  // Schedules take only its versions.
+  const Request& request;                   // Schedules take only its versions.
   std::function<void()> refuse_plan_flags;  // This is called if the folder has only schedules.
   SeedsToTry seeds;  // Each test gets these seeds, and an even share of the time.
   bool keep_going = false;
@@ -37,7 +37,8 @@ struct ScheduleFolderOptions {
 std::string schedule_arguments(const std::string& file, const std::vector<std::string>& versions);
 
 // Runs all tests, those of a folder in the order of their names, whatever comes of the others.
-// Throws UsageError before anything is run, with all mistakes, if one of them cannot be run, or if there is none.
+// Throws UsageError before anything is run, with all mistakes, if one of them cannot be run, or if
+// there is none.
 RunTally test_schedules(const ScheduleFolderOptions& options, const ResultFiles& files);
 
 }  // namespace faultline::cli

@@ -4,8 +4,9 @@
 
 #include <algorithm>
 
+#include "harness/plan/draw.hpp"
 #include "harness/plan/flag_values.hpp"
-#include "harness/plan/swarm.hpp"
+#include "harness/plan/spellings.hpp"
 
 namespace faultline::cli {
 namespace {
@@ -23,7 +24,7 @@ void SearchOptions::add_to(Command& command) {
       fmt::format("number of runs in --env virtual that share one start of the cluster "
                   "(default: {})",
                   kRunsPerStart));
-  command.add_value("--tree", tree, "N", "ignored; accepted for compatibility");
+  command.add_value("--tree", tree, "N", "ignored; accepted for compatibility").group = "";
   checkpoints.add_to(command);
 }
 
@@ -62,14 +63,14 @@ std::string SearchOptions::description(const std::vector<TestPlan>& tests) const
   return fmt::format("--runs-per-start {} --tree 0", block_size());
 }
 
-bool may_steer(const Fields& given) {
-  return !given.contains("--avoid") && !given.contains("--prefer");
+bool may_steer(const Request& request) {
+  return !request.has(&TestPlan::avoided, &TestPlan::preferred);
 }
 
-void print_why_no_walks(const TestPlan& plan, const Fields& given) {
-  const std::string_view flag = flag_of_timed_runs(given);
-  if (flag.empty() || given.contains("--walk") || !varies_dimensions(plan, given)) return;
-  fmt::print("note: because of {}, the seeds make timed runs instead of walks\n", flag);
+void print_why_no_walks(const Request& request, const TestPlan& plan) {
+  const std::vector<std::string> flags = flags_of(request, options_with(PlanOption::timed));
+  if (flags.empty() || request.has(&TestPlan::walk) || !varies_dimensions(request, plan)) return;
+  fmt::print("note: because of {}, the seeds make timed runs instead of walks\n", flags.front());
 }
 
 void print_notes(Runner& runner, SeedSearch& search, const std::function<void()>& clear) {

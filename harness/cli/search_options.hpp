@@ -9,6 +9,7 @@
 
 #include "harness/cli/checkpoint_options.hpp"
 #include "harness/cli/command.hpp"
+#include "harness/plan/request.hpp"
 #include "harness/search/engine/runner.hpp"
 #include "harness/search/sources/seed_search.hpp"
 
@@ -37,12 +38,12 @@ struct SearchOptions {
   std::string description(const std::vector<TestPlan>& tests) const;
 };
 
-// Returns whether a search may steer away from failures. It does not if the user has given these
-// fields of the plan, which it would change.
-bool may_steer(const Fields& given);
+// Returns whether a search may steer away from failures. It does not if the user has given the
+// options that it would change.
+bool may_steer(const Request& request);
 
 // Says so if a given flag keeps the seeds from taking walks.
-void print_why_no_walks(const TestPlan& plan, const Fields& given);
+void print_why_no_walks(const Request& request, const TestPlan& plan);
 
 // Prints what is new about checkpoints and steering to standard error. It calls `clear` before each
 // line about steering.

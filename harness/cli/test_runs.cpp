@@ -20,7 +20,10 @@
 #include "harness/core/tools/own_command.hpp"
 #include "harness/core/tools/standard_output.hpp"
 #include "harness/failures/accepted_failures.hpp"
+#include "harness/plan/draw.hpp"
 #include "harness/plan/environment_traits.hpp"
+#include "harness/plan/spellings.hpp"
+#include "harness/planning/request_checks.hpp"
 #include "harness/recordings/failure_files.hpp"
 #include "harness/registry/registry.hpp"
 #include "harness/report/content/report_json.hpp"
@@ -38,9 +41,10 @@ std::string repeat(const ScheduledTest& wanted, const TestOptions& options,
                    const RunDirectory& run) {
   std::string arguments;
   if (options.schedule) {
-    arguments = schedule_arguments(*options.schedule, options.plan.given_versions());
+    arguments = schedule_arguments(*options.schedule, options.request.values.versions);
   } else {
-    arguments = options.plan.arguments_from(wanted.plan) + options.search.arguments();
+    const Request request = settled(options.request).with(&TestPlan::seed, wanted.plan.seed);
+    arguments = faultline::arguments(request) + options.search.arguments();
     arguments.erase(0, std::string_view("test ").size());
   }
   if (options.known_failures)
@@ -56,7 +60,7 @@ bool is_drawn(const TestPlan& plan, const TestOptions& options) {
 // The heading of a swarm has them already.
 void print_drawn_settings(const TestPlan& plan, const TestOptions& options) {
   if (plan.swarm || options.schedule) return;
-  const std::vector<std::string> given = options.plan.with_given_settings(plan).settings;
+  const std::vector<std::string>& given = options.request.values.settings;
   std::vector<std::string> drawn = plan.settings;
   std::erase_if(drawn, [&](const std::string& one) { return std::ranges::count(given, one) > 0; });
   if (!drawn.empty()) fmt::print("random, by the seed: {}\n", fmt::join(drawn, ", "));
@@ -80,12 +84,11 @@ class TestRuns {
         seeds_(seeds),
         count_(static_cast<int>(seeds.count)),
         series_(seed_at(0), seeds.time ? 0 : count_),
-        search_([this](std::uint64_t seed,
-                       const auto& avoided) { return options_.plan.plan(seed, avoided); },
+        search_(std::bind_front(plan_of_seed, options.request),
                 {.seed_at = [this](std::size_t position) { return seed_at(position); },
                  .runs_per_start = options.search.block_size(),
                  .steers = (options.known_failures || options.series.keep_going) &&
-                           !options.scenario && may_steer(options.plan.given()),
+                           !options.scenario && may_steer(options.request),
                  .wants_all_failures = options.known_failures.has_value()}),
         runner_(runner_with_progress()) {
     if (options.known_failures) wanted_.plan.fail_fast = false;  // a run may show several
@@ -97,11 +100,10 @@ class TestRuns {
                  wanted_.plan.target, wanted_.plan.environment);
     } else if (!options_.json) {
       print_heading(wanted_.plan, is_drawn(wanted_.plan, options_), count_ == 1,
-                    !options_.schedule && draws_nemeses(wanted_.plan, options_.plan.given()));
+                    !options_.schedule && draws_nemeses(options_.request, wanted_.plan));
       if (count_ == 1) print_drawn_settings(wanted_.plan, options_);
     }
-    if (!options_.json && is_varied_series())
-      print_why_no_walks(wanted_.plan, options_.plan.given());
+    if (!options_.json && is_varied_series()) print_why_no_walks(options_.request, wanted_.plan);
     flush_output();  // before what is told meanwhile
     if (runner_.jobs() > 0) watch_signals();
     const bool keep_all = options_.keep_all || options_.json;  // each line of JSON names its run
@@ -122,7 +124,7 @@ class TestRuns {
  private:
   bool is_varied_series() const {
     return count_ > 1 && !options_.schedule &&
-           (wanted_.plan.is_walk() || varies_dimensions(wanted_.plan, options_.plan.given()));
+           (wanted_.plan.is_walk() || varies_dimensions(options_.request, wanted_.plan));
   }
 
   RunnerOptions runner_with_progress() {
@@ -183,8 +185,9 @@ class TestRuns {
   // `replay` needs the rate to say that a bug is gone. A user may have picked the first seed
   // because it fails, so a failure of that one does not count.
   void record_rate(const ScheduleRuns& test, const RunFailures& failures) {
-    const bool is_picked = seeds_.listed ? seeds_.listed->size() == 1
-                                         : options_.schedule || options_.plan.is_typed("--seed");
+    const bool is_picked = seeds_.listed
+                               ? seeds_.listed->size() == 1
+                               : options_.schedule || options_.request.has(&TestPlan::seed);
     tried_ += test.done;
     if (failures.all.empty() || (is_picked && tried_ == 1)) return;
     store_failure_rate(test.decisive.run, {++failed_[failures.all.front().line], tried_});
@@ -269,7 +272,7 @@ RunnerOptions runner_options(const TestOptions& options, const std::vector<TestP
 }
 
 RunTally run_test(const ScheduledTest& test, const TestOptions& options, const SeedsToTry& seeds,
-                 const ResultFiles& files) {
+                  const ResultFiles& files) {
   TestRuns runs(test, options, seeds, files);
   if (!traits_of(test.plan.environment).runs_programs) watch_signals();
   return runs.run();

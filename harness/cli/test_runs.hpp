@@ -7,17 +7,18 @@
 #include <vector>
 
 #include "harness/cli/code_coverage.hpp"
+#include "harness/cli/plan_flags.hpp"
 #include "harness/cli/result_files.hpp"
 #include "harness/cli/search_options.hpp"
 #include "harness/cli/series_options.hpp"
-#include "harness/planning/plan_options.hpp"
 #include "harness/recordings/recorded_run.hpp"
 #include "harness/search/engine/run_tally.hpp"
 
 namespace faultline::cli {
 
 struct TestOptions {
-  PlanOptions plan;
+  PlanFlags flags;
+  Request request;  // It is read from those when the command runs.
   std::vector<const Option*> plan_flags;
   std::vector<std::string> tests;        // files, folders, stored runs, names, or "all"
   std::optional<std::string> schedule;   // a file
@@ -38,6 +39,6 @@ RunnerOptions runner_options(const TestOptions& options, const std::vector<TestP
                              std::size_t runs, bool is_virtual);
 
 RunTally run_test(const ScheduledTest& test, const TestOptions& options, const SeedsToTry& seeds,
-                 const ResultFiles& files);
+                  const ResultFiles& files);
 
 }  // namespace faultline::cli

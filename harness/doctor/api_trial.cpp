@@ -93,7 +93,8 @@ class ApiTrial {
   }
 
   static std::vector<scenario::Step> with_comparison(std::vector<scenario::Step> steps) {
-    if (steps.empty() || steps.back().verb != scenario::Verb::compare) steps.push_back({scenario::Verb::compare});
+    if (steps.empty() || steps.back().verb != scenario::Verb::compare)
+      steps.push_back({scenario::Verb::compare});
     return steps;
   }
 

@@ -15,11 +15,11 @@ namespace {
 
 // Returns no tests if the target can play no scenario at all, as with its own test commands.
 std::vector<NamedTest> catalogue_of(const std::string& name) {
-  PlanOptions options;
-  options.give("--target", name);
+  Request request;
+  request.set(&TestPlan::target, name);
+  request.set(&TestPlan::environment, "virtual");
   try {
-    require<UsageError>(options.give_default("--env", "virtual"));
-    return catalogue_tests(options);
+    return catalogue_tests(request);
   } catch (const UsageError&) {
     return {};
   }

@@ -22,7 +22,9 @@ std::optional<TrialRun> play_trial_calls(TestPlan plan, const std::filesystem::p
   plan.scenario = file->text();
   plan.scenario_name = (directory / kTrialCallsFile).string();
   plan = require<UsageError>(complete_plan(
-      plan, {"--target", "--env", "--nodes", "--set", "--swarm", "--workload", "--scenario"}));
+      Request::of(plan, option_set(&TestPlan::target, &TestPlan::environment, &TestPlan::nodes,
+                                   &TestPlan::settings, &TestPlan::swarm, &TestPlan::workload,
+                                   &TestPlan::scenario, &TestPlan::scenario_name))));
   if (const auto obstacle = find_obstacle(require<UsageError>(scenario::steps_of(plan)), plan))
     throw UsageError(obstacle->what);
   for (int tried = 1;; ++tried, ++plan.seed) {

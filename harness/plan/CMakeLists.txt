@@ -1,14 +1,15 @@
 faultline_library(faultline_plan COLD SOURCES
   branch.cpp
-  dimensions.cpp
+  draw.cpp
   environment_traits.cpp
   failure_rate.cpp
-  fault_mix.cpp
   flag_values.cpp
   odds.cpp
+  option_readers.cpp
   options.cpp
   plan.cpp
+  request.cpp
   requirement.cpp
+  spellings.cpp
   steps.cpp
-  swarm.cpp
   LINK faultline_core)

@@ -6,6 +6,7 @@
 #include <array>
 #include <charconv>
 #include <cmath>
+#include <random>
 
 #include "harness/core/errors.hpp"
 #include "harness/core/tools/utf8.hpp"
@@ -61,6 +62,21 @@ Duration parse_seconds(std::string_view flag, std::string_view text, Duration le
   refuse(flag, text,
          fmt::format("seconds, {} and at most {}, or a time such as 90s, 10m or 1h", limit,
                      seconds_text(kLongest)));
+}
+
+bool is_all_digits(std::string_view text) {
+  return text.find_first_not_of("0123456789") == std::string_view::npos;
+}
+
+std::uint64_t parse_seed(const std::string& text) {
+  if (text == "random") {
+    std::random_device device;
+    const std::uint64_t high = device();
+    return (high << 32 | device()) >> 1;
+  }
+  if (text.empty() || !is_all_digits(text))
+    refuse("--seed", text, "a whole number from 0, or random");
+  return parse_whole("--seed", text, 0, UINT64_MAX);
 }
 
 Time parse_moment(std::string_view flag, std::string_view text) {

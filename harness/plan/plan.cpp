@@ -11,7 +11,6 @@
 #include <utility>
 #include <variant>
 
-#include "harness/core/tools/own_command.hpp"
 #include "harness/plan/options.hpp"
 
 namespace faultline {
@@ -50,26 +49,14 @@ std::string argument(const std::optional<std::uint64_t>& number) {
 std::string argument(std::uint64_t number) {
   return std::to_string(number);
 }
+std::string argument(bool is_on) {
+  return is_on ? "true" : "false";
+}
 std::string argument(int number) {
   return std::to_string(number);
 }
 std::string argument(Duration duration) {
   return seconds_text(duration);
-}
-
-template <class Field>
-std::string given_as(const char* flag, const Field& field) {
-  const std::string value = argument(field);
-  // As a word of its own, such a value would be taken for the next option.
-  return fmt::format(" {}{}{}", flag, value.starts_with("--") ? '=' : ' ', shell_word(value));
-}
-// A flag that takes no value and turns something on, or off; there may be one of each.
-std::string given_as(const char* flag, const bool& on) {
-  constexpr std::string_view kOff = "--no-";
-  const std::string_view given(flag);
-  if (on != given.starts_with(kOff)) return fmt::format(" {}", given);
-  return given.starts_with(kOff) ? fmt::format(" --{}", given.substr(kOff.size()))
-                                 : fmt::format(" {}{}", kOff, given.substr(2));
 }
 
 // Each reads a field, or says what it must be.
@@ -190,36 +177,38 @@ std::string seconds_text(Duration duration) {
   return text;
 }
 
-TestPlan with_only(const TestPlan& plan, const Fields& fields) {
-  TestPlan result;
-  for_each_field([&](const PlanOption& option, auto member) {
-    if (fields.contains(option.flag)) result.*member = plan.*member;
-  });
-  return result;
+bool TestPlan::operator==(const TestPlan& other) const {
+  return differences(*this, other).none();
 }
 
-TestPlan without_options(TestPlan plan, int traits) {
-  const TestPlan standard;
+TestPlan with_only(const TestPlan& plan, OptionSet options, TestPlan others) {
   for_each_field([&](const PlanOption& option, auto member) {
-    if (option.has(traits)) plan.*member = standard.*member;
+    if (options[option.row()]) others.*member = plan.*member;
   });
-  return plan;
+  return others;
 }
 
-std::string default_text(const PlanOption& wanted) {
+std::string text_of(const PlanOption& wanted, const TestPlan& plan) {
   std::string text;
   for_each_field([&](const PlanOption& option, auto member) {
-    if (&option == &wanted) text = argument(TestPlan().*member);
+    if (&option == &wanted) text = argument(plan.*member);
   });
   return text;
 }
 
-std::string_view first_difference(const TestPlan& a, const TestPlan& b) {
-  std::string_view first;
-  for_each_field([&](const PlanOption& option, auto member) {
-    if (first.empty() && a.*member != b.*member) first = option.flag;
-  });
-  return first;
+OptionSet differences(const TestPlan& a, const TestPlan& b) {
+  OptionSet all;
+  for_each_field(
+      [&](const PlanOption& option, auto member) { all[option.row()] = a.*member != b.*member; });
+  return all;
+}
+
+std::vector<std::string> names_of_requested(const TestPlan& plan) {
+  std::vector<std::string> names;
+  for (const PlanOption& option : plan_options()) {
+    if (plan.requested[option.row()]) names.emplace_back(option.stored);
+  }
+  return names;
 }
 
 nlohmann::ordered_json to_json(const TestPlan& plan) {
@@ -241,7 +230,10 @@ bool is_optional_field(std::string_view name) {
 Result<TestPlan> plan_from_json(const nlohmann::ordered_json& json) {
   TestPlan plan;
   std::string error;
+  std::vector<std::string> requested;
+  if (json.contains(kRequestField)) read(json[kRequestField], requested);
   for_each_field([&](const PlanOption& option, auto member) {
+    plan.requested[option.row()] = std::ranges::count(requested, option.stored) > 0;
     if (!error.empty()) return;
     const auto found = json.find(option.stored);
     const bool may_be_missing = option.has(PlanOption::later | PlanOption::optional);
@@ -253,19 +245,6 @@ Result<TestPlan> plan_from_json(const nlohmann::ordered_json& json) {
   // A run of before nodes were compared is done again without that, so that it is the same.
   if (json.is_object() && !json.contains("compare")) plan.compare = false;
   return plan;
-}
-
-std::string arguments(const TestPlan& plan, const Fields& fields) {
-  std::string text = "test";
-  for_each_field([&](const PlanOption& option, auto member) {
-    const std::string_view name = option.stored;
-    // Nodes are given by their number or, where they are machines, by their names.
-    const bool is_said = name == (plan.machines.empty() ? "machines" : "nodes");
-    const bool is_in_file = name == "steps" || name == "requires-waits";
-    if (fields.contains(option.flag) && !is_said && !is_in_file)
-      text += given_as(option.flag, plan.*member);
-  });
-  return text;
 }
 
 }  // namespace faultline

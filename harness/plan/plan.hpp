@@ -3,10 +3,10 @@
 // Stored as test.json in the run directory.
 #pragma once
 
+#include <bitset>
 #include <cstdint>
 #include <nlohmann/json_fwd.hpp>
 #include <optional>
-#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -25,6 +25,9 @@ enum class RunKind : std::uint8_t {
   scenario  // A file has the steps.
 };
 
+// Options of a plan, by their rows in the table of options.hpp.
+using OptionSet = std::bitset<128>;
+
 struct TestPlan {
   std::string target = "raft";
   std::string environment = "sim";
@@ -34,7 +37,7 @@ struct TestPlan {
   std::string ssh_key;                  // a file, as is the next but one
   std::string ssh_jump;                 // through which machine
   std::string ssh_known_hosts;          // none: any key will do
-  bool swarm = false;                   // what was not given was drawn from the seed (swarm.hpp)
+  bool swarm = false;                   // what was not given was drawn from the seed (draw.hpp)
   std::string workload = "register";
   std::string consistency = "linearizable";  // that rw-register holds each key to
   std::vector<std::string> nemeses = {"partition", "kill", "pause"};
@@ -107,6 +110,8 @@ struct TestPlan {
   // The finding that a regression test was made for, and how often it came (failure_rate.hpp).
   std::string failed_with = {};
   std::string failed_in = {};
+  // The request of the run had these options. None are known of a schedule, or of an older run.
+  OptionSet requested = {};
 
   RunKind kind() const {
     return walk > 0 ? RunKind::walk : has_steps() ? RunKind::scenario : RunKind::timed;
@@ -120,29 +125,21 @@ struct TestPlan {
   std::string name() const { return target + "-" + workload; }  // of the folder under results/
   // The workload and what it holds the target to, if that is not the usual: "rw-register (session)"
   std::string workload_and_level() const;
-  friend bool operator==(const TestPlan&, const TestPlan&) = default;
+  bool operator==(const TestPlan& other) const;  // It does not matter what was requested.
 };
 
-// Fields of a plan, by their flags: "--seed", "--nodes", "--swarm", "--no-fail-fast".
-using Fields = std::set<std::string, std::less<>>;
-
-// A plan like `plan` in these fields, with the constants above in all others.
-TestPlan with_only(const TestPlan& plan, const Fields& fields);
 // Returns the plan whose target and environment start the cluster: it has the seed of the start.
 TestPlan plan_of_start(TestPlan plan);
-// The first field, in an order in which no default depends on a later one, that is not the same in
-// both; empty if there is none.
-std::string_view first_difference(const TestPlan& a, const TestPlan& b);
 
 nlohmann::ordered_json to_json(const TestPlan& plan);
+// test.json also has this field, with the names of the requested options.
+inline constexpr const char* kRequestField = "request";
+std::vector<std::string> names_of_requested(const TestPlan& plan);
 // Returns whether to_json() leaves out the field of that name if it has its default.
 bool is_optional_field(std::string_view name);
 // Error: names the field that is missing or of the wrong kind. What older versions did not know may
 // be missing: it has its default.
 Result<TestPlan> plan_from_json(const nlohmann::ordered_json& json);
-
-// The arguments of `faultline` that give these fields: "test --bug stale-read --seed 7".
-std::string arguments(const TestPlan& plan, const Fields& fields);
 
 // "60", "1.5": seconds for a command line, without trailing zeros.
 std::string seconds_text(Duration duration);

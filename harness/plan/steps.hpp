@@ -1,5 +1,6 @@
-// Steps: the steps of a scenario or a walk, as a plan holds them. They begin as a value or as stored
-// YAML, and all copies share the other form once it is needed: see scenario::steps_of(). Any thread.
+// Steps: the steps of a scenario or a walk, as a plan holds them. They begin as a value or as
+// stored YAML, and all copies share the other form once it is needed: see scenario::steps_of(). Any
+// thread.
 #pragma once
 
 #include <memory>

@@ -3,8 +3,9 @@ faultline_library(faultline_planning COLD SOURCES
   assembly.cpp
   machine_options.cpp
   plan_defaults.cpp
-  plan_options.cpp
   pool.cpp
+  repeat_arguments.cpp
+  request_checks.cpp
   scenario_obstacles.cpp
   scenario_plans.cpp
   survival_pool.cpp

@@ -26,7 +26,7 @@ Result<std::unique_ptr<Workload>> make_command_workload(const TestPlan& plan) {
 // Most delays are such as any shared machine has, so that sound tests pass. Many tests have no
 // timers, syncs or sockets, so the seeds that delay those switch threads, too.
 Pace draw_pace(const TestPlan& plan) {
-  if (is_first_run(plan)) return {};
+  if (plan.seed == kQuietSeed) return {};
   Rng rng = Rng(plan.seed).split("pace");
   const Duration delay = rng.pick(std::vector{1, 1, 2, 5, 5, 20, 100}) * kMillisecond;
   switch (rng.below(10)) {

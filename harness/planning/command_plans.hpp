@@ -12,7 +12,10 @@ inline constexpr Duration kUsualCommandLimit = kSecond * 6 * 3600;
 
 TargetEntry command_target();
 
-// Returns the plan of that seed. Seed 1 is a quiet machine. Most others switch or hold threads,
+// This seed of a command is a quiet machine.
+inline constexpr std::uint64_t kQuietSeed = 1;
+
+// Returns the plan of that seed. Most seeds switch or hold threads,
 // and some have late timers, slow syncs or a slow loopback.
 TestPlan plan_of_command(TestedCommand command, std::uint64_t seed, Duration time_limit,
                          bool may_hold);

@@ -4,17 +4,16 @@
 
 #include <algorithm>
 #include <fstream>
+#include <utility>
 #include <vector>
 
 #include "harness/core/errors.hpp"
 #include "harness/environments/ssh/login.hpp"
 #include "harness/plan/flag_values.hpp"
-#include "harness/plan/options.hpp"
+#include "harness/plan/spellings.hpp"
 
 namespace faultline {
 namespace {
-
-constexpr std::uint64_t kMostMachines = 99;
 
 // One a line; what follows a # is a comment.
 std::vector<std::string> read_machines(const std::string& path) {
@@ -30,43 +29,36 @@ std::vector<std::string> read_machines(const std::string& path) {
   return machines;
 }
 
-bool is_number(const std::string& text) {
-  return text.find_first_not_of("0123456789") == std::string::npos;
-}
-
 }  // namespace
 
-const char* first_machine_option(const TypedTexts& texts) {
-  for (const PlanOption& option : plan_options()) {
-    if (option.group == PlanOption::Group::machines && texts.at(option.flag)) return option.flag;
-  }
-  return "";
+std::string first_machine_option(const Request& request) {
+  if (request.nodes_file) return "--nodes-file";
+  if (request.ssh_user || request.ssh_port) return request.ssh_user ? "--ssh-user" : "--ssh-port";
+  const std::vector<std::string> others = flags_of(
+      request, option_set(&TestPlan::ssh_key, &TestPlan::ssh_jump, &TestPlan::ssh_known_hosts));
+  return others.empty() ? "" : others.front();
 }
 
-void choose_machines(const TypedTexts& texts, TestPlan& plan) {
-  const auto& nodes = texts.at("--nodes");
-  const auto& file = texts.at("--nodes-file");
-  const auto& jump = texts.at("--ssh-jump");
-  std::vector<std::string> names;
-  const char* const flag = file ? "--nodes-file" : "--nodes";
-  if (file) names = read_machines(*file);
-  if (nodes && !is_number(*nodes)) {
-    if (file)
+void choose_machines(Request& request) {
+  TestPlan& plan = request.values;
+  std::vector<std::string> names = std::exchange(plan.machines, {});
+  const char* const flag = request.nodes_file ? "--nodes-file" : "--nodes";
+  if (const auto file = std::exchange(request.nodes_file, {})) {
+    if (!names.empty())
       throw UsageError("--nodes: with --nodes-file it must be the number of machines to use");
-    names = parse_names("--nodes", *nodes);
-  } else if (nodes && file) {
-    names.resize(parse_whole("--nodes", *nodes, 1, names.size()));
+    names = read_machines(*file);
+    if (request.has(&TestPlan::nodes))
+      names.resize(parse_whole("--nodes", std::to_string(plan.nodes), 1, names.size()));
   }
   if (names.empty()) {
     throw UsageError("--env ssh needs machines: give --nodes HOST,HOST,... or --nodes-file FILE");
   }
-  if (names.size() > kMostMachines) {
-    refuse(flag, fmt::format("{} machines", names.size()),
-           fmt::format("{} at most", kMostMachines));
+  if (names.size() > kMaxNodes) {
+    refuse(flag, fmt::format("{} machines", names.size()), fmt::format("{} at most", kMaxNodes));
   }
   ssh::Login others;
-  others.user = texts.at("--ssh-user").value_or(others.user);
-  if (const auto& port = texts.at("--ssh-port")) {
+  others.user = request.ssh_user.value_or(others.user);
+  if (const auto& port = request.ssh_port) {
     others.port = static_cast<int>(parse_whole("--ssh-port", *port, 1, 65535));
   }
   for (const std::string& name : names) {
@@ -78,11 +70,10 @@ void choose_machines(const TypedTexts& texts, TestPlan& plan) {
     }
     plan.machines.push_back(text);
   }
-  plan.nodes = static_cast<int>(plan.machines.size());
-  plan.ssh_key = texts.at("--ssh-key").value_or("");
-  plan.ssh_jump = jump.value_or("");
-  plan.ssh_known_hosts = texts.at("--ssh-known-hosts").value_or("");
-  const auto through = jump ? ssh::parse_login(*jump) : Result<ssh::Login>(ssh::Login{});
+  request.given |= option_set(&TestPlan::machines);
+  request.set(&TestPlan::nodes, static_cast<int>(plan.machines.size()));
+  if (!request.has(&TestPlan::ssh_jump)) return;
+  const auto through = ssh::parse_login(plan.ssh_jump);
   if (!through) throw UsageError("--ssh-jump " + through.error().message);
 }
 

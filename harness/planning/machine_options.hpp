@@ -1,23 +1,17 @@
-// The flags by which machines that are reached over SSH are named, and what they make of a plan.
+// The flags by which machines that are reached over SSH are named, and what they make of a request.
 #pragma once
 
-#include <functional>
-#include <map>
-#include <optional>
 #include <string>
 
-#include "harness/plan/plan.hpp"
+#include "harness/plan/request.hpp"
 
 namespace faultline {
 
-// Holds the text that was typed behind each flag, if the flag was given.
-using TypedTexts = std::map<std::string, std::optional<std::string>, std::less<>>;
-
-// The first of these flags that was given. Empty: none was, and --env need not be ssh.
-const char* first_machine_option(const TypedTexts& texts);
+// Returns the first of these flags that was given, or an empty text if --env need not be ssh.
+std::string first_machine_option(const Request& request);
 
 // Chooses the machines for --env ssh, which are the nodes: --nodes gives their names, or how many
 // of the file are used. Throws UsageError.
-void choose_machines(const TypedTexts& texts, TestPlan& plan);
+void choose_machines(Request& request);
 
 }  // namespace faultline

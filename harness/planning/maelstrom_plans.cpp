@@ -6,7 +6,8 @@
 #include <algorithm>
 
 #include "harness/core/tools/own_command.hpp"
-#include "harness/planning/plan_defaults.hpp"
+#include "harness/plan/options.hpp"
+#include "harness/planning/repeat_arguments.hpp"
 #include "targets/maelstrom/options.hpp"
 
 namespace faultline {
@@ -51,7 +52,7 @@ std::string arguments_of(const TestPlan& plan) {
   // `test --target maelstrom` makes plans that Maelstrom's options cannot describe.
   if (!options || workload == maelstrom_workloads().end() || settings != plan.settings ||
       complete_maelstrom_plan(plan) != plan) {
-    return arguments(plan, unusual_fields(plan));
+    return repeat_arguments(plan);
   }
   const TestPlan usual = maelstrom_defaults();
   const auto setting = [&](const std::string& name) {
@@ -125,14 +126,14 @@ TestPlan maelstrom_defaults() {
 
 TestPlan complete_maelstrom_plan(const TestPlan& given) {
   const TestPlan usual = maelstrom_defaults();
-  TestPlan plan = with_only(given, {"--env", "--workload", "--consistency", "--nemesis", "--set",
-                                    "--seed", "--nodes", "--concurrency", "--rate", "--time-limit",
-                                    "--key-count", "--max-txn-length", "--max-writes-per-key"});
-  plan.target = usual.target;
-  plan.ops_per_key = usual.ops_per_key;
-  plan.compare = usual.compare;
-  plan.fail_fast = usual.fail_fast;
-  if (plan.is_in_virtual_time()) plan.latency = usual.latency;
+  TestPlan plan = with_only(
+      given,
+      option_set(&TestPlan::environment, &TestPlan::workload, &TestPlan::consistency,
+                 &TestPlan::nemeses, &TestPlan::settings, &TestPlan::seed, &TestPlan::nodes,
+                 &TestPlan::concurrency, &TestPlan::rate, &TestPlan::time_limit,
+                 &TestPlan::key_count, &TestPlan::max_txn_length, &TestPlan::max_writes_per_key),
+      usual);
+  if (!plan.is_in_virtual_time()) plan.latency = TestPlan().latency;
   plan.nemesis_interval = std::min(given.nemesis_interval, plan.time_limit / kLeastIntervals);
   const int group = 2 * plan.nodes;
   plan.threads_per_key = plan.concurrency % group == 0 ? group : plan.concurrency;

@@ -8,6 +8,7 @@
 #include "harness/core/faults/fault_kinds.hpp"
 #include "harness/core/hold.hpp"
 #include "harness/core/own_fault_power.hpp"
+#include "harness/plan/environment_traits.hpp"
 #include "harness/planning/assembly.hpp"
 #include "harness/registry/simulated_raft.hpp"
 #include "harness/scenario/language.hpp"
@@ -23,7 +24,8 @@ std::vector<std::string> nemeses_of(const Step& step, const TargetEntry& target,
   if (step.verb == scenario::Verb::fault) return {plain_text(step.get("name"))};
   std::vector<std::string> names = words_of(verb_of(step).nemesis);
   if (!place_of(plain_text(step.get("at"))).empty()) names.emplace_back(kHoldNemesis);
-  if (step.verb == scenario::Verb::await && is_about_messages(step)) names.emplace_back(kMessageNemesis);
+  if (step.verb == scenario::Verb::await && is_about_messages(step))
+    names.emplace_back(kMessageNemesis);
   if (step.verb == scenario::Verb::nemesis) {
     const FaultKind* const kind = fault_kind_of(Symbol::of(plain_text(step.get("function"))));
     if (kind != nullptr) names.emplace_back(kind->name);
@@ -41,24 +43,13 @@ namespace {
 
 bool has_load_before_strike(const std::vector<Step>& steps) {
   return std::ranges::any_of(steps, [](const Step& step) {
-    return step.verb == scenario::Verb::load || (step.verb != scenario::Verb::trap && has_load_before_strike(step.steps));
+    return step.verb == scenario::Verb::load ||
+           (step.verb != scenario::Verb::trap && has_load_before_strike(step.steps));
   });
 }
 
-// A survey and all its trials have the same plan, whatever their faults and sequels, so that they
-// can share checkpoints.
-void fit_to_trap(const Scenario& scenario, const Fields& given, TestPlan& plan,
-                 std::set<std::string>& nemeses) {
-  nemeses.insert({kPointNemesis, kKillNemesis});
-  if (plan.nodes > 1) nemeses.emplace("partition");
-  if (!traits_of(plan.environment).emulates_kernel) return;
-  nemeses.emplace("stop");
-  // A hold shows a race only if other threads have work meanwhile.
-  if (has_load_before_strike(scenario.steps) && std::ranges::count(plan.avoided, kHoldNemesis) == 0)
-    nemeses.emplace(kHoldNemesis);
-  const bool loses_writes = std::ranges::count(scenario.needs, kPowerFailures) > 0 ||
-                            (given.contains("--power-failure") && plan.power_failure != "none");
-  if (!given.contains("--gentle-kills")) plan.kills_gently = !loses_writes;
+bool has_trap(const Scenario& scenario, const TestPlan& plan) {
+  return plan.survey || std::ranges::count(scenario.steps, Verb::trap, &Step::verb) > 0;
 }
 
 // Returns how many operations the steps may have open at one node. A client has one at a time.
@@ -72,7 +63,8 @@ std::int64_t open_ops_of(const std::vector<Step>& steps, std::int64_t& left_open
     if (step.has("expect")) most = std::max(most, left_open + count);
     if (!waits_for_outcome(step)) left_open += count;
     const std::int64_t before = left_open;
-    if (step.verb != scenario::Verb::trap) most = std::max(most, open_ops_of(step.steps, left_open));
+    if (step.verb != scenario::Verb::trap)
+      most = std::max(most, open_ops_of(step.steps, left_open));
     if (step.verb == scenario::Verb::repeat)
       left_open += (left_open - before) * (count_in(step.get("times"))->max - 1);
     left_open = std::min(left_open, kMaxClients);
@@ -106,53 +98,67 @@ bool needs_power_failures(const scenario::Scenario& scenario) {
   return std::ranges::count(scenario.needs, kPowerFailures) > 0;
 }
 
-Result<void> fit_to_scenario(const TargetEntry& target, const Pool& pool, TestPlan& plan,
-                             Fields& given) {
-  const auto& read = scenario::steps_of(plan);
-  if (!read) return Error{"the scenario of the plan:" + read.error().message};
+// A survey and all its trials have the same plan, whatever their faults and sequels, so that they
+// can share checkpoints.
+std::vector<std::string> nemeses_of_steps(const TargetEntry& target, const Pool& pool,
+                                          const TestPlan& plan) {
+  const scenario::Scenario& read = *scenario::steps_of(plan);
   std::set<std::string> names;
-  bool has_load = false;
-  bool has_snapshots = false;
-  bool cuts_power = needs_power_failures(*read);
-  for (const scenario::Step* step : all_steps(read->steps)) {
+  for (const scenario::Step* step : all_steps(read.steps)) {
     for (std::string& name : scenario::nemeses_of(*step, target, pool))
       names.insert(std::move(name));
+  }
+  if (scenario::has_trap(read, plan)) {
+    const bool is_virtual = traits_of(plan.environment).emulates_kernel;
+    names.insert({kPointNemesis, kKillNemesis});
+    if (plan.nodes > 1) names.emplace("partition");
+    if (is_virtual) names.emplace("stop");
+    // A hold shows a race only if other threads have work meanwhile.
+    if (is_virtual && scenario::has_load_before_strike(read.steps) &&
+        std::ranges::count(plan.avoided, kHoldNemesis) == 0)
+      names.emplace(kHoldNemesis);
+  }
+  if (names.empty()) names.emplace("none");
+  return {names.begin(), names.end()};
+}
+
+Result<void> fit_to_scenario(const Request& request, const TargetEntry& target, const Pool& pool,
+                             TestPlan& plan) {
+  const auto& read = scenario::steps_of(plan);
+  if (!read) return Error{"the scenario of the plan:" + read.error().message};
+  bool has_load = false;
+  bool has_snapshots = false;
+  for (const scenario::Step* step : all_steps(read->steps)) {
     has_load |= step->verb == scenario::Verb::load;
     has_snapshots |= step->verb == scenario::Verb::await && step->has("snapshot");
   }
-  if (plan.survey || std::ranges::count(read->steps, scenario::Verb::trap, &scenario::Step::verb) > 0) {
-    scenario::fit_to_trap(*read, given, plan, names);
-    given.emplace("--gentle-kills");
-    cuts_power |= pool.loses_writes;
-  }
-  if (names.empty()) names.emplace("none");
-  const auto is_open = [&given](const char* flag) { return given.emplace(flag).second; };
-  if (is_open("--nemesis")) plan.nemeses.assign(names.begin(), names.end());
   for (const std::string& setting : target.snapshot.settings) {
-    const std::string name = setting.substr(0, setting.find('=') + 1);
-    const auto names_it = [&name](const std::string& one) { return one.starts_with(name); };
-    if (!has_snapshots || std::ranges::any_of(plan.settings, names_it)) continue;
+    if (!has_snapshots || !choice_among(request.values.settings, setting).empty()) continue;
+    std::erase(plan.settings, choice_among(plan.settings, setting));
     plan.settings.push_back(setting);
-    given.emplace("--set");
   }
-  if (!given.contains("--threads-per-key") && is_open("--concurrency")) {
-    given.emplace("--threads-per-key");
+  if (!request.has(&TestPlan::concurrency, &TestPlan::threads_per_key))
     scenario::fit_clients(*read, pool, has_load, plan);
-  }
-  if (is_open("--pin-clients")) plan.pins_clients = true;
+  TestPlan fitted = plan;
+  // A walk has drawn its faults, and whether its kills lose writes.
+  const bool is_written = request.kind() == RunKind::scenario;
+  if (is_written) fitted.nemeses = nemeses_of_steps(target, pool, plan);
+  fitted.pins_clients = true;
   // A register forgets a lost write with the next one, and hides it if both have the same value.
-  if (is_open("--ops-per-key"))
-    plan.ops_per_key = !has_load && object_of(plan) == "register" ? 3 : 20;
-  if (is_open("--values")) plan.values = 20;
-  // Otherwise one file that is not synced would fail every scenario that kills a node.
-  if (traits_of(plan.environment).emulates_kernel && is_open("--power-failure") && !cuts_power)
-    plan.power_failure = "none";
-  // While TCP backs off, a heal would come later than the scenario says.
-  if (traits_of(plan.environment).emulates_kernel && is_open("--resend-interval"))
-    plan.resend_interval = kSecond / 5;
-  const bool is_stated = target.recovery_bound && !given.contains("--recovery-bound");
-  const Duration recovery = is_stated ? target.recovery_bound(plan) : plan.recovery_bound;
-  if (is_open("--time-limit")) plan.time_limit = std::max(plan.time_limit, 3 * recovery);
+  fitted.ops_per_key = !has_load && object_of(plan) == "register" ? 3 : 20;
+  fitted.values = 20;
+  fitted.time_limit = std::max(plan.time_limit, 3 * plan.recovery_bound);
+  if (traits_of(plan.environment).emulates_kernel) {
+    const bool has_trap = scenario::has_trap(*read, plan);
+    fitted.kills_gently = has_trap && std::ranges::count(read->needs, kPowerFailures) == 0 &&
+                          request.get(&TestPlan::power_failure).value_or("none") == "none";
+    // Otherwise one file that is not synced would fail every scenario that kills a node.
+    if (is_written && !needs_power_failures(*read) && !(has_trap && pool.loses_writes))
+      fitted.power_failure = "none";
+    // While TCP backs off, a heal would come later than the scenario says.
+    fitted.resend_interval = kSecond / 5;
+  }
+  plan = with_only(fitted, ~request.given, plan);
   return {};
 }
 

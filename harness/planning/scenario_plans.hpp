@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/plan/request.hpp"
 #include "harness/registry/registry.hpp"
 #include "harness/scenario/scenario.hpp"
 
@@ -19,10 +20,13 @@ std::vector<std::string> nemeses_of(const Step& step, const TargetEntry& target,
 // Returns whether `needs` or a strike of the scenario asks for a power failure.
 bool needs_power_failures(const scenario::Scenario& scenario);
 
-// Sets the fields that the plan's scenario decides, unless they are given, and adds them to
-// `given`. Returns an error if the scenario cannot be read.
-Result<void> fit_to_scenario(const TargetEntry& target, const Pool& pool, TestPlan& plan,
-                             Fields& given);
+// Returns the nemeses that the steps of the plan need. They must be readable.
+std::vector<std::string> nemeses_of_steps(const TargetEntry& target, const Pool& pool,
+                                          const TestPlan& plan);
+// Sets the options that the plan's steps decide, unless they are requested. Returns an error if the
+// steps cannot be read.
+Result<void> fit_to_scenario(const Request& request, const TargetEntry& target, const Pool& pool,
+                             TestPlan& plan);
 
 // Finds the first step that the plan's target, workload or environment cannot play, and returns its
 // position with what is lacking. No node is started. The plan must be valid apart from its nemeses.

@@ -7,11 +7,7 @@ namespace faultline {
 Pool fitted_to(const Survival& survival, Pool pool) {
   constexpr int kMinShare = 2;
   constexpr int kMinPercent = 15;
-  // `stop` stays in the pool only if it is promised. Each entry uses up a random number, even one
-  // that is never drawn, so it would change the runs of the seeds of all other targets.
-  std::erase_if(pool.nemeses, [&survival](const Pool::Nemesis& one) {
-    return survival.excludes(one.name) || (one.name == "stop" && !survival.promises(one.name));
-  });
+  std::erase_if(pool.nemeses, [&survival](const auto& one) { return survival.excludes(one.name); });
   for (Pool::Nemesis& one : pool.nemeses) {
     if (!survival.promises(one.name)) continue;
     one.share = std::max(one.share, kMinShare);

@@ -4,7 +4,8 @@
 #include <string>
 #include <vector>
 
-#include "harness/plan/swarm.hpp"
+#include "harness/plan/plan.hpp"
+#include "harness/plan/pool.hpp"
 #include "targets/engine/survival.hpp"
 
 namespace faultline {

@@ -10,6 +10,7 @@
 
 #include "checkers/transactions/levels.hpp"
 #include "harness/core/faults/functions.hpp"
+#include "harness/plan/spellings.hpp"
 #include "harness/registry/workloads/read_write_workloads.hpp"
 #include "harness/registry/workloads/transaction_workloads.hpp"
 
@@ -109,8 +110,9 @@ Result<std::string> prepare_versions(const TestPlan& plan) {
   const Result<void> fits = check_upgrade_plan(plan, *target);
   if (!fits) return fits.error();
   static std::map<std::string, std::string> prepared;
-  std::string key =
-      arguments(plan, {"--target", "--env", "--compose", "--containers", "--versions"});
+  std::string key = arguments(
+      Request::of(plan, option_set(&TestPlan::target, &TestPlan::environment, &TestPlan::compose,
+                                   &TestPlan::containers, &TestPlan::versions)));
   if (target->version_for) key += fmt::format(" {}", fmt::join(plan.settings, " "));
   if (!prepared.contains(key)) {
     Result<std::string> said = target->prepare_versions(plan);

@@ -8,7 +8,7 @@
 #include "harness/core/faults/fault_kinds.hpp"
 #include "harness/core/hold.hpp"
 #include "harness/messages/mapping.hpp"
-#include "harness/plan/dimensions.hpp"
+#include "harness/plan/draw.hpp"
 #include "harness/plan/environment_traits.hpp"
 #include "harness/plan/odds.hpp"
 #include "harness/planning/assembly.hpp"
@@ -24,12 +24,8 @@ using scenario::WalkSetup;
 // A wait for a snapshot would be in vain if a setting made snapshots rare.
 bool may_snapshot_often(const TargetEntry& target, const TestPlan& plan) {
   const auto is_overridden = [&plan](const std::string& wanted) {
-    const std::string name = wanted.substr(0, wanted.find('=') + 1);
-    const auto is_other = [&](const std::string& one) {
-      return one.starts_with(name) && one != wanted;
-    };
-    return std::ranges::any_of(plan.settings, is_other) ||
-           std::ranges::count(plan.avoided, wanted) > 0;
+    const std::string choice = choice_among(plan.settings, wanted);
+    return (!choice.empty() && choice != wanted) || std::ranges::count(plan.avoided, wanted) > 0;
   };
   return !target.snapshot.line.empty() && traits_of(plan.environment).emulates_kernel &&
          std::ranges::none_of(target.snapshot.settings, is_overridden);
@@ -47,7 +43,7 @@ bool may_destroy_data(const std::string& nemesis) {
          kind->strike.f == kStartCorruption;
 }
 
-WalkSetup setup_of_walk(const TargetEntry& target, const Pool& pool, const Fields& given,
+WalkSetup setup_of_walk(const Request& request, const TargetEntry& target, const Pool& pool,
                         const TestPlan& plan) {
   WalkSetup setup{plan.nemeses, pool.walk_abilities | WalkSetup::clients,
                   election_time(traits_of(plan.environment).runs_programs, 0), plan.walk};
@@ -62,8 +58,8 @@ WalkSetup setup_of_walk(const TargetEntry& target, const Pool& pool, const Field
                              plan.versions.size() < 2;
   if (may_have_twin && odds::kTwin.hit(stream_of(plan, kWalkName).split(kTwinOccasion)))
     setup.abilities |= WalkSetup::twin;
-  const bool keeps_defaults = given.contains("--set") && plan.settings.empty();
-  if (!keeps_defaults && may_snapshot_often(target, plan)) setup.abilities |= WalkSetup::snapshots;
+  if (!request.keeps_settings() && may_snapshot_often(target, plan))
+    setup.abilities |= WalkSetup::snapshots;
   if (plan.is_in_virtual_time() && plan.power_failure != "none")
     setup.abilities |= WalkSetup::power;
   if (!traits_of(plan.environment).emulates_kernel) return setup;
@@ -75,11 +71,11 @@ WalkSetup setup_of_walk(const TargetEntry& target, const Pool& pool, const Field
 // A node that is cut off takes at most one operation from each of its clients, so some walks have
 // more clients. But each client of a log reads all of it in the end, and many would run out of
 // time.
-void add_clients(bool is_crowded, const Pool& pool, const Fields& given, TestPlan& plan) {
+void add_clients(bool is_crowded, const Pool& pool, const Request& request, TestPlan& plan) {
   constexpr int kCrowdFactor = 4;
   // A crowd contends for its keys, and with few values a compare-and-set often succeeds.
-  if (is_crowded && !given.contains("--values")) plan.values = TestPlan().values;
-  const bool are_fixed = given.contains("--concurrency") || given.contains("--threads-per-key") ||
+  if (is_crowded && !request.has(&TestPlan::values)) plan.values = TestPlan().values;
+  const bool are_fixed = request.has(&TestPlan::concurrency, &TestPlan::threads_per_key) ||
                          pool.needs_time || plan.workload == "log";
   if (are_fixed ||
       (!is_crowded && odds::kFewClients.hit(stream_of(plan, kWalkName).split("clients"))))
@@ -109,21 +105,19 @@ int walk_abilities_of(const TargetEntry& entry, const TestPlan& plan, Environmen
   return abilities;
 }
 
-Result<void> add_walk(const TargetEntry& target, const Pool& pool, Fields given, TestPlan& plan) {
+Result<void> add_walk(const Request& request, const TargetEntry& target, const Pool& pool,
+                      TestPlan& plan) {
   if (plan.swarm) return Error{"--walk: it cannot be given with --swarm"};
   if (const int nodes = std::max(pool.nodes_with_clients, 1);
-      given.contains("--concurrency") && plan.concurrency % nodes != 0) {
+      request.has(&TestPlan::concurrency) && plan.concurrency % nodes != 0) {
     return Error{fmt::format(
         "--walk: each node needs its clients, so --concurrency must be a multiple of {}", nodes)};
   }
-  const Fields typed = given;
-  plan.scenario = as_steps(draw_walk(setup_of_walk(target, pool, typed, plan),
-                                    stream_of(plan, kWalkName).split("steps")));
+  plan.scenario = as_steps(draw_walk(setup_of_walk(request, target, pool, plan),
+                                     stream_of(plan, kWalkName).split("steps")));
   plan.scenario_name = kWalkName;
-  const bool is_crowded = has_crowd(plan);
-  given.insert({"--nemesis", "--power-failure"});
-  if (const auto fits = fit_to_scenario(target, pool, plan, given); !fits) return fits.error();
-  add_clients(is_crowded, pool, typed, plan);
+  if (const auto fits = fit_to_scenario(request, target, pool, plan); !fits) return fits.error();
+  add_clients(has_crowd(plan), pool, request, plan);
   return {};
 }
 
@@ -135,11 +129,10 @@ std::vector<std::string> nemeses_in_use(const TargetEntry& target, const TestPla
     pool.nemeses.push_back({.name = name});
     pool.nemeses.back().is_upkeep = entry != nemeses().end() && is_upkeep(*entry);
   }
-  TestPlan of_file = plan;
-  Fields given{"--concurrency", "--threads-per-key"};
   std::vector<std::string> used = plan.nemeses;
-  if (!fit_to_scenario(target, pool, of_file, given)) return used;
-  std::erase_if(used, [&](const auto& name) { return !std::ranges::count(of_file.nemeses, name); });
+  if (!scenario::steps_of(plan)) return used;
+  const std::vector<std::string> needed = nemeses_of_steps(target, pool, plan);
+  std::erase_if(used, [&](const auto& name) { return !std::ranges::count(needed, name); });
   return used;
 }
 

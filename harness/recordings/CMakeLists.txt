@@ -3,7 +3,6 @@ faultline_library(faultline_test_files COLD SOURCES
   client_nodes.cpp
   failure_files.cpp
   full_paths.cpp
-  repeat_arguments.cpp
   scenario_file.cpp
   scenario_tests.cpp
   schedule_file.cpp

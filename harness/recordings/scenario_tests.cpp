@@ -5,9 +5,9 @@
 #include <filesystem>
 
 #include "harness/core/tools/utf8.hpp"
-#include "harness/plan/environment_traits.hpp"
-#include "harness/plan/options.hpp"
+#include "harness/plan/spellings.hpp"
 #include "harness/planning/assembly.hpp"
+#include "harness/planning/request_checks.hpp"
 #include "harness/planning/scenario_plans.hpp"
 #include "harness/scenario/language.hpp"
 #include "harness/scenario/scenario_reader.hpp"
@@ -46,16 +46,23 @@ Scenario read_named(const std::string& name) {
   return std::move(*read);
 }
 
-PlanOptions with_options_of(const Scenario& file, const std::string& name, PlanOptions options) {
-  const Fields of_random_faults = flags_with(PlanOption::random_faults);
-  for (const std::string& flag : of_random_faults) {
-    if (options.is_typed(flag))
-      throw UsageError(flag + ": with a scenario, its steps decide on the faults");
-  }
+Request with_options_of(const Scenario& file, const std::string& name, const Request& typed) {
+  const auto is_for_random_faults = [](const Spelling& one) {
+    return one.option->has(PlanOption::random_faults) && !one.is_off;
+  };
+  const std::vector<std::string> flags = flags_of(typed, options_with(PlanOption::random_faults));
   std::vector<std::string> known{"about", "needs", "lenient", "runs", "steps"};
-  for (const std::string& flag : options.flags()) {
-    if (!of_random_faults.contains(flag)) known.push_back(flag.substr(2));
+  for (const Spelling& one : spellings()) {
+    if (!is_for_random_faults(one)) {
+      known.push_back(one.flag.substr(2));
+    } else if (std::ranges::count(flags, one.flag) > 0) {
+      throw UsageError(one.flag + ": with a scenario, its steps decide on the faults");
+    }
   }
+  const std::vector<std::string> overridden =
+      flags_of(typed, ~options_with(PlanOption::repeatable) &
+                          ~option_set(&TestPlan::seed, &TestPlan::environment));
+  Request own;
   for (const scenario::Field& option : file.options) {
     if (std::ranges::count(known, option.name) == 0) {
       const bool is_step = !scenario::verb_of({scenario::Verb(option.name)}).name.empty();
@@ -66,28 +73,29 @@ PlanOptions with_options_of(const Scenario& file, const std::string& name, PlanO
     }
     std::string text;
     for (const Value& item : option.value.items()) text += (text.empty() ? "" : ",") + item.text();
-    const Result<void> taken = options.give_default("--" + option.name, text);
-    if (!taken) refuse_at(name, option.position, taken.error().message);
+    try {
+      if (std::ranges::count(overridden, "--" + option.name) == 0)
+        give(own, "--" + option.name, {text});
+    } catch (const UsageError& mistake) {
+      refuse_at(name, option.position, mistake.what());
+    }
   }
-  // The file of a run names its seed. Those of older runs do not say how the clients were started.
-  if (std::ranges::count(file.options, "seed", &scenario::Field::name) > 0 &&
-      std::ranges::any_of(file.options, [](const scenario::Field& option) {
-        return option.name == "env" &&
-               traits_of(scenario::plain_text(option.value)).emulates_kernel;
-      }))
-    require(options.give_default("--no-warm-start", "true"));
-  options.give_scenario(name, to_yaml(file.without_options()));
-  return options;
+  const OptionSet said = own.given;
+  own = with_older_meaning(own);
+  if (typed.has(&TestPlan::seed)) own.given &= ~option_set(&TestPlan::swarm) | said;
+  own.set(&TestPlan::scenario_name, name);
+  own.set(&TestPlan::scenario, as_steps(file.without_options()));
+  return typed.with_defaults(own);
 }
 
 // Returns the plan if it is valid apart from what the steps need.
-Result<TestPlan> checked_plan(const PlanOptions& options) {
+Result<TestPlan> checked_plan(const Request& request) {
   try {
-    TestPlan plan = options.plan();
+    TestPlan plan = plan_for(for_single_run(request));
     TestPlan calm = plan;
     if (calm.versions.size() < 2) calm.nemeses = {"none"};
     check_names(calm);
-    options.refuse_idle_options(plan);
+    refuse_idle_options(request, plan);
     require<UsageError>(assemble(calm));
     return plan;
   } catch (const UsageError& error) {
@@ -110,15 +118,15 @@ std::string wrong_size(const TestPlan& plan) {
 // A file may have both the need and such an option, since a sweep tries each scenario in a gentler
 // form, too. But an option for a whole folder or catalogue must not empty a test of its meaning.
 std::optional<StepObstacle> obstacle_of(const Scenario& file, const TestPlan& plan,
-                                        const PlanOptions& typed) {
-  const auto is_added = [&](const std::string& option) {
-    return typed.is_typed("--" + option) &&
-           std::ranges::count(file.options, option, &scenario::Field::name) == 0;
+                                        const Request& typed) {
+  const auto is_added = [&](auto field) {
+    return typed.has(field) &&
+           std::ranges::count(file.options, option_of(field).flag + 2, &scenario::Field::name) == 0;
   };
-  const bool is_gentle =
-      is_added("gentle-kills") && std::ranges::count(file.needs, kPowerFailures) > 0;
-  const bool is_off =
-      is_added("power-failure") && plan.power_failure == "none" && needs_power_failures(file);
+  const bool is_gentle = is_added(&TestPlan::kills_gently) && plan.kills_gently &&
+                         std::ranges::count(file.needs, kPowerFailures) > 0;
+  const bool is_off = is_added(&TestPlan::power_failure) && plan.power_failure == "none" &&
+                      needs_power_failures(file);
   if (!is_gentle && !is_off) return find_obstacle(file, plan);
   return StepObstacle{file.needs.empty() ? file.steps.front().position : file.position_of_needs,
                       fmt::format("the scenario needs power failures, which {} switches off",
@@ -140,10 +148,10 @@ bool has_known_bugs_in_api(const TestPlan& plan) {
 // Unless the user asks for the workload `api`, `all` leaves its scenarios out
 // on nodes that others own, and in a test that known bugs would fail every time.
 // Those with a twin need a target that promises a linearizable API.
-bool is_for_other_workload(const Scenario& file, const PlanOptions& typed, bool is_search) {
+bool is_for_other_workload(const Scenario& file, const Request& typed, bool is_search) {
   if (!is_of_api(file)) return false;
-  TestPlan plan = with_options_of({.steps = file.steps}, "all", typed).plan();
-  const bool is_open = !typed.given().contains("--workload") && !has_foreign_nodes(plan);
+  TestPlan plan = plan_for(with_options_of({.steps = file.steps}, "all", typed));
+  const bool is_open = !typed.has(&TestPlan::workload) && !has_foreign_nodes(plan);
   const Result<TargetEntry> target = find_target(plan.target);
   if (has_twin(file) && !(target && target->promises.contains(kApiWorkload))) return true;
   if (is_open && (is_search || !has_known_bugs_in_api(plan))) plan.workload = kApiWorkload;
@@ -152,10 +160,10 @@ bool is_for_other_workload(const Scenario& file, const PlanOptions& typed, bool 
 
 }  // namespace
 
-ScenarioTest open_scenario(const std::string& name, const PlanOptions& typed) {
+ScenarioTest open_scenario(const std::string& name, const Request& typed) {
   Scenario file = read_named(name);
-  const PlanOptions options = with_options_of(file, name, typed);
-  const Result<TestPlan> plan = checked_plan(options);
+  const Request request = with_options_of(file, name, typed);
+  const Result<TestPlan> plan = checked_plan(request);
   // The mistake is in the option without which those before it are valid.
   while (!plan && !file.options.empty()) {
     const scenario::Position last = file.options.back().position;
@@ -166,30 +174,30 @@ ScenarioTest open_scenario(const std::string& name, const PlanOptions& typed) {
   if (!plan) throw UsageError(printable(name) + ": " + plan.error().message);
   if (const auto obstacle = obstacle_of(file, *plan, typed))
     refuse_at(name, obstacle->position, obstacle->what);
-  return {options, {.plan = *plan, .random = true, .runs = file.runs}};
+  return {request, {.plan = *plan, .random = true, .runs = file.runs}};
 }
 
-TestPlan plan_of_options(const std::string& name, const PlanOptions& typed) {
-  return with_options_of(read_named(name), name, typed).plan();
+TestPlan plan_of_options(const std::string& name, const Request& typed) {
+  return plan_for(with_options_of(read_named(name), name, typed));
 }
 
 NamedTest named_test(const std::string& name, const ScenarioTest& opened) {
   return {name, opened.test,
-          [options = opened.options](std::uint64_t seed) { return options.plan(seed); }};
+          [request = opened.request](std::uint64_t seed) { return plan_of_seed(request, seed); }};
 }
 
-std::vector<NamedTest> catalogue_tests(const PlanOptions& typed, bool is_search) {
+std::vector<NamedTest> catalogue_tests(const Request& typed, bool is_search) {
   std::vector<NamedTest> tests;
   for (const scenario::ShippedFile& shipped : scenario::shipped_files()) {
     if (!shipped.is_in_catalogue()) continue;
     const std::string name(shipped.name);
     const Scenario file = read_named(name);
     if (is_for_other_workload(file, typed, is_search)) continue;
-    const PlanOptions options = with_options_of(file, name, typed);
-    const Result<TestPlan> plan = checked_plan(options);
+    const Request request = with_options_of(file, name, typed);
+    const Result<TestPlan> plan = checked_plan(request);
     if (!plan && file.options.empty()) throw UsageError(plan.error().message);
     NamedTest& test = tests.emplace_back(
-        named_test(name, {options, {.plan = plan ? *plan : TestPlan(), .random = true}}));
+        named_test(name, {request, {.plan = plan ? *plan : TestPlan(), .random = true}}));
     test.is_of_api = is_of_api(file);
     if (!plan) {
       test.why_skipped = plan.error().message;
@@ -197,7 +205,7 @@ std::vector<NamedTest> catalogue_tests(const PlanOptions& typed, bool is_search)
       const auto obstacle = obstacle_of(file, *plan, typed);
       test.why_skipped = obstacle ? obstacle->what : missing_promise(file, *plan);
       if (!test.why_skipped.empty()) test.lacking_field = obstacle ? obstacle->field : "survives";
-      if (test.why_skipped.empty() && !typed.is_typed("--nodes"))
+      if (test.why_skipped.empty() && !typed.has(&TestPlan::nodes, &TestPlan::machines))
         test.why_skipped = wrong_size(*plan);
     }
   }

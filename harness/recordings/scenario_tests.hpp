@@ -4,22 +4,22 @@
 #include <string>
 #include <vector>
 
-#include "harness/planning/plan_options.hpp"
+#include "harness/plan/request.hpp"
 #include "harness/run/schedule.hpp"
 
 namespace faultline {
 
 struct ScenarioTest {
-  PlanOptions options;  // Those of the command line override those of the file.
-  ScheduledTest test;   // for the first seed
+  Request request;     // The options of the command line override those of the file.
+  ScheduledTest test;  // for a single run
 };
 
 // `name` is a file, or a scenario of the catalogue. Throws UsageError with the line and the column
 // of the first mistake, or of the first step that the target cannot play.
-ScenarioTest open_scenario(const std::string& name, const PlanOptions& typed);
+ScenarioTest open_scenario(const std::string& name, const Request& typed);
 
 // Returns the plan without checking that its target can play the steps. Throws UsageError.
-TestPlan plan_of_options(const std::string& name, const PlanOptions& typed);
+TestPlan plan_of_options(const std::string& name, const Request& typed);
 
 // One of the tests of a folder or of the catalogue.
 struct NamedTest {
@@ -35,6 +35,6 @@ NamedTest named_test(const std::string& name, const ScenarioTest& opened);
 
 // Returns every scenario of the catalogue. Those are skipped that the target cannot play, or does
 // not promise to survive. Throws UsageError if the options are wrong.
-std::vector<NamedTest> catalogue_tests(const PlanOptions& typed, bool is_search = false);
+std::vector<NamedTest> catalogue_tests(const Request& typed, bool is_search = false);
 
 }  // namespace faultline

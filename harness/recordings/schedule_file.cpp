@@ -134,8 +134,9 @@ Result<ScheduledTest> read_plan(const Source& source, const Line& line, Faults& 
   Json all = standard;
   ScheduledTest test;
   for (const auto& [name, value] : json.items()) {
-    // A plan that was copied from test.json says which build made it.
-    if (name == "faultline" || name == "version" || name == kBuild) continue;
+    // A plan that was copied from test.json says which build made it, and for what request.
+    if (name == "faultline" || name == "version" || name == kBuild || name == kRequestField)
+      continue;
     if (read_way_to_run(name, value, test, add)) continue;
     if (!standard.contains(name) && !is_optional_field(name)) {
       add(no_field(name, standard));

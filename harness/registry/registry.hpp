@@ -16,7 +16,7 @@
 #include "harness/environments/linux/obstacle.hpp"
 #include "harness/plan/environment_traits.hpp"
 #include "harness/plan/plan.hpp"
-#include "harness/plan/swarm.hpp"
+#include "harness/plan/pool.hpp"
 #include "harness/run/controller.hpp"
 #include "nemeses/context.hpp"
 #include "targets/engine/ability.hpp"

@@ -12,6 +12,7 @@
 #include "harness/core/tools/utf8.hpp"
 #include "harness/environments/compose/compose_file.hpp"
 #include "harness/environments/linux/guardian.hpp"
+#include "harness/plan/spellings.hpp"
 #include "harness/registry/target_folders.hpp"
 #include "harness/registry/template_target.hpp"
 #include "targets/engine/folder/roles.hpp"
@@ -296,9 +297,10 @@ Result<SharedStack> stack_of(const TestPlan& plan) {
   if (!entry) return entry.error();
   KnownServices& known = known_services();
   const std::lock_guard lock(known.mutex);
-  Fields fields{"--target", "--compose", "--containers", "--versions"};
-  if (!has_compose_file(plan, *entry)) fields.insert("--nodes");
-  SharedStack& stack = known.stacks[arguments(plan, fields) + entry->file];
+  OptionSet options =
+      option_set(&TestPlan::target, &TestPlan::compose, &TestPlan::containers, &TestPlan::versions);
+  if (!has_compose_file(plan, *entry)) options |= option_set(&TestPlan::nodes);
+  SharedStack& stack = known.stacks[arguments(Request::of(plan, options)) + entry->file];
   if (!stack) {
     Result<stack::Stack> made = make_stack(*entry, plan);
     if (!made) return made.error();

@@ -134,7 +134,8 @@ std::span<const VerbForm> verbs() {
 
 const VerbForm& verb_of(const Step& step) {
   static const VerbForm kFunction{"", VerbForm::Kind::operation, "value key via expect returns"};
-  static const VerbForm kCall{"", VerbForm::Kind::operation, "value with as key via expect returns"};
+  static const VerbForm kCall{"", VerbForm::Kind::operation,
+                              "value with as key via expect returns"};
   if (step.verb == Verb::call) return kCall;
   const auto found = std::ranges::find(verbs(), step.verb.word(), &VerbForm::name);
   return found == verbs().end() ? kFunction : *found;

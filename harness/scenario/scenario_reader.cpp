@@ -241,8 +241,9 @@ class ScenarioReader {
     // The mistake is more likely in the verb, as in "awiat: {ready: old}".
     if (verb_of(step).name.empty() && step.verb != Verb::write &&
         std::ranges::any_of(verbs(), has_it)) {
-      refuse(step.position, fmt::format("there is no step '{}' with a field '{}'; {}", step.verb.word(),
-                                        field.name, suggestion(step.verb.word(), names)));
+      refuse(step.position,
+             fmt::format("there is no step '{}' with a field '{}'; {}", step.verb.word(),
+                         field.name, suggestion(step.verb.word(), names)));
     }
     refuse(field.position,
            fmt::format("'{}' has no field '{}'; {}", step.verb.word(), field.name,
@@ -259,7 +260,8 @@ class ScenarioReader {
     }
     if (step.verb == Verb::read && field.value.is_integer())
       refuse(field.position, "expected nodes; a number belongs to the field 'returns' or 'key'");
-    const bool has_links = step.verb.is_among({Verb::partition, Verb::cut, Verb::connect, Verb::packet});
+    const bool has_links =
+        step.verb.is_among({Verb::partition, Verb::cut, Verb::connect, Verb::packet});
     const bool has_ends = is_among(field.name, "between from to");
     for (const std::string& word : words) {
       if (word == "clients" && has_ends && !has_links && step.verb != Verb::name)

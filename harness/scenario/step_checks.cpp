@@ -87,7 +87,9 @@ void check_answer(const Step& step) {
 
 void check_expected_failure(const Step& step) {
   const VerbForm& verb = verb_of(step);
-  const bool is_event = step.verb.is_among({Verb::await, Verb::stand, Verb::elect, Verb::hand_over}) && !step.has("time");
+  const bool is_event =
+      step.verb.is_among({Verb::await, Verb::stand, Verb::elect, Verb::hand_over}) &&
+      !step.has("time");
   if (verb.kind != VerbForm::Kind::operation && !is_event) {
     refuse(step.position,
            "only an operation, a wait for an event, an election or a handover can expect to fail; "
@@ -149,7 +151,9 @@ void check_fields(Step& step) {
   if (verb.kind == VerbForm::Kind::group && step.steps.empty()) need(step, "steps");
   if (step.verb == Verb::strike && !step.has("aim")) need(step, "at");
   if (step.verb == Verb::nemesis && drawn_kind_of(step).empty()) need(step, "function");
-  if (step.verb.is_among({Verb::cut, Verb::connect, Verb::packet, Verb::hold, Verb::drop, Verb::allow})) check_links(step);
+  if (step.verb.is_among(
+          {Verb::cut, Verb::connect, Verb::packet, Verb::hold, Verb::drop, Verb::allow}))
+    check_links(step);
   if (step.verb == Verb::expect) check_expectation(step);
   if (step.verb == Verb::await) check_wait(step);
   if (step.verb != Verb::name) check_pairs(step);

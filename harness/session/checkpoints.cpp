@@ -22,7 +22,7 @@ const Checkpoints::Use* current_use = nullptr;
 
 // Leaves out what has no effect before the cluster is up.
 TestPlan deciding_the_start(const TestPlan& whole) {
-  TestPlan plan = without_options(plan_of_start(whole), PlanOption::after_start);
+  TestPlan plan = with_only(plan_of_start(whole), ~options_with(PlanOption::after_start));
   std::erase_if(plan.nemeses, [](const std::string& name) {
     const auto entry = std::ranges::find(nemeses(), name, &NemesisEntry::name);
     return entry == nemeses().end() || !entry->changes_start;

@@ -35,7 +35,7 @@ Task<> install(const Parts& parts, bool& all) {
 }
 
 bool install_now(const TestPlan& wanted) {
-  TestPlan plan = without_options(wanted, PlanOption::only_virtual);
+  TestPlan plan = with_only(wanted, ~options_with(PlanOption::only_virtual));
   plan.environment = "local";
   plan.machines.clear();
   plan.nemeses = {"none"};

@@ -11,9 +11,9 @@
 #include "harness/failures/run_failures.hpp"
 #include "harness/plan/environment_traits.hpp"
 #include "harness/plan/node_naming.hpp"
+#include "harness/planning/repeat_arguments.hpp"
 #include "harness/recordings/client_nodes.hpp"
 #include "harness/recordings/recorded_run.hpp"
-#include "harness/recordings/repeat_arguments.hpp"
 #include "harness/recordings/scenario_file.hpp"
 #include "harness/recordings/schedule_file.hpp"
 #include "harness/recordings/version.hpp"
@@ -207,7 +207,7 @@ Json results_json(const Judgement& judgement, const TestPlan& plan, const RunDir
   if (plan.has_steps()) json["scenario"] = plan.scenario_name;
   json["nemeses"] = plan.nemeses;
   json["bugs"] = plan.bugs;
-  json["options"] = unusual_options(plan);
+  json["options"] = options_text(plan);
   json["seed"] = plan.seed;
   json["events"] = judgement.events;
   json["faults"] = Json::object();

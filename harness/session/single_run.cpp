@@ -281,6 +281,7 @@ RunDirectory begin_run(const TestPlan& plan, const std::string& results, const S
   keep_target(plan, run, stored);
   if (Json paths = full_paths_of(plan); !paths.empty()) stored[kFullPaths] = std::move(paths);
   stored.update(to_json(plan));
+  if (plan.requested.any()) stored[kRequestField] = names_of_requested(plan);
   require(run.write_json(kTestFile, stored));
   if (schedule != nullptr) {
     require(run.write_text(kScheduleFile, schedule_text({plan, *schedule})));

@@ -8,7 +8,7 @@
 #include <optional>
 
 #include "harness/cli/plan_flags.hpp"
-#include "harness/recordings/repeat_arguments.hpp"
+#include "harness/planning/repeat_arguments.hpp"
 #include "harness/search/engine/runner.hpp"
 
 namespace faultline::bench {

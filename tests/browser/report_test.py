@@ -91,7 +91,7 @@ class Top(InvalidRun):
         self.assertEqual(facts["seed"], str(results["seed"]))
         self.assertEqual(facts["target"], results["target"])
         self.assertEqual(facts["options"],
-                         "--nemesis partition,packet,kill --bug stale-read --no-compare")
+                         "--nemesis partition,packet,kill --bug stale-read --nodes 3 --no-compare")
         self.assertIn("--bug stale-read", self.text("#caution"))
         self.assertEqual(self.text(".command code"), results["repeat"])
         for each in self.browser.find_all("#verdict, #steps, #commands"):
@@ -235,6 +235,7 @@ class Rest(InvalidRun):
         options = self.made.json("test.json")
         options.pop("faultline")  # the version, which is at the top
         options.pop("build")  # which only a replay needs
+        options.pop("request")  # which the facts have as the options
         words = {"nemeses": "faults", "swarm": "random options", "fail-fast": "stop at a violation"}
         for name, value in options.items():
             if name.endswith("-ns"):

@@ -91,7 +91,7 @@ def write_history(path, events):
 @functools.cache
 def invalid():
     return test("--bug", "stale-read", "--seed", "8", "--nemesis", "partition,packet,kill",
-                "--no-compare", code=1)
+                "--nodes", "3", "--no-compare", code=1)
 
 
 @functools.cache

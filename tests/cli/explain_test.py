@@ -122,7 +122,7 @@ class Simulator(Explaining):
         self.assertIn("--time-limit", self.run_program("explain --time-limit 0.001", 254).stderr)
 
     def test_after_ctrl_c_it_prints_what_it_knows(self) -> None:
-        self.run_program("test --bug old-leader --no-agreement --time-limit 10 --seed 73", 1)
+        self.run_program("test --bug old-leader --no-agreement --time-limit 10 --seed 25", 1)
         with subprocess.Popen([self.program, "explain", "--time-limit", "10m", "--jobs", "1"],
                               cwd=self.here, stdout=subprocess.PIPE, stderr=subprocess.PIPE,
                               text=True) as explain:

@@ -7,7 +7,7 @@
 #include <sstream>
 
 #include "harness/cli/plan_flags.hpp"
-#include "harness/recordings/repeat_arguments.hpp"
+#include "harness/planning/repeat_arguments.hpp"
 #include "harness/search/sources/corpus.hpp"
 #include "tests/cli/program.hpp"
 
@@ -154,6 +154,7 @@ TEST(GuidedCampaign, ItsRunsCanBeReplayedAndRepeated) {
     const std::string repeat = run.at("repeat");
     TestPlan origin = cli::plan_of(repeat);
     origin.branches.clear();
+    origin.requested &= ~option_set(&TestPlan::branches);
     EXPECT_THAT(first, HasSubstr(json(repeat_arguments(origin)).dump()));
     const std::string kept = "c/runs/seed-" + run.at("seed").dump() + "/latest";
     EXPECT_EQ(program.run(repeat).code, 0) << repeat;

@@ -149,7 +149,7 @@ class Guides(Manual):
         # The workflow's expressions end with their values for a pull request.
         words = (DOCS / "github-actions.yaml").read_text().partition("args: >-")[2].split()
         command = re.sub(r"\$\{\{.*?(\w+) \}\}", r"\1", " ".join(words))
-        self.run_command(f"faultline {command} --time-limit 1", [])
+        self.run_command(f"faultline {command} --time-limit 1 --rate 100", [])
         Path("messages.yaml").write_text(blocks(DOCS / "scenarios.md", "yaml")[1])
         self.run_command("faultline test messages.yaml", [])
         Path("calls.yaml").write_text(blocks(DOCS / "your-api.md", "yaml")[0])

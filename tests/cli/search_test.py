@@ -230,7 +230,7 @@ class Steering(Searches):
         self.run_program(f"campaign {options} --dir free", 1)
         self.assertTrue(any("--avoid" in run["repeat"] for run in self.records("free")))
         self.run_program(f"campaign {options} --avoid none --dir fixed", 1)
-        self.assertFalse(any("--avoid" in run["repeat"] for run in self.records("fixed")))
+        self.assertTrue(all("--avoid none " in run["repeat"] for run in self.records("fixed")))
         self.run_program(f"campaign {options} --nemesis partition --dir given", 1)
         self.assertTrue(all("partition" not in run.get("ingredients", {})
                             for run in self.records("given")))

@@ -97,7 +97,7 @@ class Settings(Virtual):
     def test_some_runs_keep_the_defaults(self) -> None:
         usual = ("1", "a", "safe")
         seed = next(seed for seed in range(2, 20) if self.had(f"--seed {seed}") != usual)
-        for options in ("--seed 1", f"--seed {seed} --no-swarm", f"--seed {seed} --set none"):
+        for options in ("", f"--seed {seed} --no-swarm", f"--seed {seed} --set none"):
             self.assertEqual(self.had(options), usual, options)
 
     def test_a_run_names_them_and_its_command_repeats_it(self) -> None:

@@ -296,8 +296,8 @@ class Programs(Sweep):
             self.assertEqual((len(runs), "sweep" in summary), (1, False))
 
     def test_scenarios_walks_timed_runs_and_cases_share_a_campaign_from_its_start(self):
-        self.make_server("setup")
-        runs, summary = self.search("campaign --target ./kv --env virtual --seeds 1-3 --cpu 10m "
+        self.make_server("none")
+        runs, summary = self.search("campaign --target ./kv --env virtual --seeds 4-6 --cpu 10m "
                                     "--jobs 1")
         cases = [run["sweep"]["case"] > 0 for run in runs if "sweep" in run]
         self.assertEqual(sorted(set(cases)), [False, True])

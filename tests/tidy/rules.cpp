@@ -95,7 +95,7 @@ const std::array kLayers = {
 constexpr std::string_view kSeeAll[] = {"harness/cli", "tests"};
 // The names of scratch folders must differ from run to run, and so must `--seed random`.
 constexpr std::string_view kDifferEachTime[] = {"harness/recordings/scratch_folder.cpp",
-                                                "harness/planning/plan_options.cpp"};
+                                                "harness/plan/flag_values.cpp"};
 constexpr std::string_view kOutside = "tests/consumer";  // a project with a root of its own
 
 std::string at(const SourceFile& file, std::size_t line, std::string_view what) {

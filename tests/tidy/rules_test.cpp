@@ -75,7 +75,8 @@ TEST(Includes, AFolderThatNobodyPlacedIsFound) {
 
 TEST(Circles, OfFoldersAreFound) {
   Tree tree{file("s/a/x.cpp", "#include \"s/a/x.hpp\"\n#include \"s/b/y.hpp\""),
-            file("s/b/y.hpp", "#include \"s/c/z.hpp\""), file("s/d/w.hpp", "#include \"s/a/x.hpp\"")};
+            file("s/b/y.hpp", "#include \"s/c/z.hpp\""),
+            file("s/d/w.hpp", "#include \"s/a/x.hpp\"")};
   EXPECT_THAT(check_circles(tree, "s"), IsEmpty());
   tree.push_back(file("s/c/z.cpp", "#include \"s/a/x.hpp\""));
   EXPECT_THAT(check_circles(tree, "s"),

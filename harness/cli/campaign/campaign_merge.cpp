@@ -116,7 +116,7 @@ coverage::SourceCoverage coverage_of_shards(const std::vector<std::string>& shar
 }  // namespace
 
 RunTally merge_shards(const MergeOptions& options, const CodeCoverage& code,
-                     const ResultFiles& files) {
+                      const ResultFiles& files) {
   const std::vector<std::string> shards = shards_among(options.directories);
   std::vector<ShardJournal> journals;
   journals.reserve(shards.size());

@@ -23,6 +23,6 @@ struct MergeOptions {
 
 // Throws UsageError or SystemError.
 RunTally merge_shards(const MergeOptions& options, const CodeCoverage& code,
-                     const ResultFiles& files);
+                      const ResultFiles& files);
 
 }  // namespace faultline::cli

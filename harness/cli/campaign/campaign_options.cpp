@@ -2,7 +2,6 @@
 
 #include <fmt/format.h>
 
-#include "harness/cli/plan_flags.hpp"
 #include "harness/core/errors.hpp"
 #include "harness/search/records/fresh_seeds.hpp"
 
@@ -47,7 +46,7 @@ void CampaignOptions::add_to(Command& command) {
       .add_flag("--verbose", verbose,
                 "print every run that fails; a campaign also ends with all of its tables")
       .group = kOutputOptions;
-  add_plan_options(plan, command);
+  flags.add_to(command);
 }
 
 void CampaignOptions::check(const Command& command) const {
@@ -72,7 +71,7 @@ void CampaignOptions::draw_seeds(Command& command, std::uint64_t count) {
     if (option.name == "--seed" || option.name == "--seeds")
       option.count = option.name == flag ? 1 : 0;
   }
-  auto& seed = *std::get<std::optional<std::string>*>(plan.variable("--seed"));
+  auto& seed = *std::get<std::optional<std::string>*>(command.find_option("--seed")->variable);
   seed = job.system == "github" ? "random" : count == 1 ? std::optional(seeds) : std::nullopt;
   if (job.system == "github") return;
   fmt::print(json || job.system ? stderr : stdout,

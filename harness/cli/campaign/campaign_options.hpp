@@ -7,6 +7,7 @@
 #include "harness/cli/code_coverage.hpp"
 #include "harness/cli/command.hpp"
 #include "harness/cli/jobs/job_file.hpp"
+#include "harness/cli/plan_flags.hpp"
 #include "harness/cli/result_files.hpp"
 #include "harness/cli/search_options.hpp"
 #include "harness/recordings/recorded_run.hpp"
@@ -15,7 +16,8 @@
 namespace faultline::cli {
 
 struct CampaignOptions {
-  PlanOptions plan;
+  PlanFlags flags;
+  Request request;  // It is read from those when the command runs.
   MatrixOptions matrix;
   SearchOptions search;
   std::string seeds = "1-100";

@@ -18,6 +18,7 @@
 #include "harness/core/tools/utf8.hpp"
 #include "harness/failures/failure_signs.hpp"
 #include "harness/plan/flag_values.hpp"
+#include "harness/planning/request_checks.hpp"
 #include "harness/report/content/facts/run_facts.hpp"
 #include "harness/report/content/report_json.hpp"
 #include "harness/report/results.hpp"
@@ -89,7 +90,7 @@ std::string thousands(std::int64_t number) {
 // this machine, as it may be when shards are merged.
 std::string subject_of_cell(const CampaignCell& cell) {
   try {
-    const TestPlan plan = plan_of(cell.options);
+    const TestPlan plan = plan_for(without_swarm(request_of(cell.options)));
     return subject_of(plan.target, plan.workload);
   } catch (const UsageError&) {
     return {};

@@ -19,6 +19,7 @@
 #include "harness/core/tools/standard_output.hpp"
 #include "harness/failures/accepted_failures.hpp"
 #include "harness/plan/flag_values.hpp"
+#include "harness/planning/request_checks.hpp"
 #include "harness/recordings/recorded_run.hpp"
 #include "harness/recordings/version.hpp"
 #include "harness/registry/registry.hpp"
@@ -56,23 +57,8 @@ std::size_t default_jobs(const std::vector<TestPlan>& plans) {
 std::vector<TestPlan> plans_of(const Cells& cells, std::uint64_t seed) {
   std::vector<TestPlan> plans;
   for (const Cells::Cell& cell : cells.cells)
-    plans.push_back(cell.swept ? cell.swept->plans.front() : cell.options.plan(seed));
+    plans.push_back(cell.swept ? cell.swept->plans.front() : plan_of_seed(cell.request, seed));
   return plans;
-}
-
-// The first seed of a test shows the usual faults for a whole minute, which costs as much as
-// several walks. So in a campaign it is a walk, if the next seed is one.
-TestPlan searching_plan(PlanOptions options, std::uint64_t seed,
-                        const std::vector<std::string>& avoided) {
-  const int rounds = seed == TestPlan().seed ? options.plan(seed + 1).walk : 0;
-  if (rounds > 0) require<UsageError>(options.give_default("--walk", std::to_string(rounds)));
-  return options.plan(seed, avoided);
-}
-
-TestPlan timed_plan(PlanOptions options, std::uint64_t seed,
-                    const std::vector<std::string>& avoided) {
-  options.give("--walk", "0");
-  return options.plan(seed, avoided);
 }
 
 CampaignSetup setup_of(const CampaignOptions& options, const Cells& cells, std::uint64_t seed) {
@@ -81,16 +67,17 @@ CampaignSetup setup_of(const CampaignOptions& options, const Cells& cells, std::
       "{}/campaigns/{}", options.results, format_time(std::chrono::system_clock::now())));
   // Without a limit of time, a seed always makes the same run, whatever the others have cost.
   const bool may_mix =
-      options.plan.is_typed("--walk") ? options.guided : options.time || options.cpu;
+      options.request.has(&TestPlan::walk) ? options.guided : options.time || options.cpu;
   for (const Cells::Cell& cell : cells.cells) {
-    setup.cells.emplace_back(std::bind_front(searching_plan, cell.options));
-    setup.timed_cells.emplace_back(std::bind_front(timed_plan, cell.options));
+    setup.cells.emplace_back(std::bind_front(plan_of_seed, cell.request));
+    setup.timed_cells.emplace_back(
+        std::bind_front(plan_of_seed, cell.request.with(&TestPlan::walk, 0)));
     setup.mixes_kinds |= may_mix && setup.cells.back()(seed, {}).is_walk();
   }
   if (!options.no_sweep) setup.swept = swept_cells(cells, seed, options.known_failures.has_value());
   setup.search.runs_per_start = options.search.block_size();
   setup.search.steers = (options.keep_going || options.known_failures) &&
-                        options.matrix.scenarios.empty() && may_steer(options.plan.given());
+                        options.matrix.scenarios.empty() && may_steer(options.request);
   setup.search.wants_all_failures = options.known_failures.has_value();
   setup.keep_going = options.keep_going;
   setup.keep_all = options.keep_all;
@@ -108,8 +95,8 @@ class CampaignSession {
         command_(command),
         seeds_(read_flag("--seeds", options.seeds, SeedSet::parse)),
         shard_(read_flag("--shard", options.shard, parse_shard)),
-        cells_(options.scenario ? make_swept_cell(options.plan, *options.scenario)
-                                : make_cells(options.plan, options.matrix, seeds_)),
+        cells_(options.scenario ? make_swept_cell(options.request, *options.scenario)
+                                : make_cells(options.request, options.matrix, seeds_)),
         plans_(plans_of(cells_, seeds_.at(0))),
         setup_(setup_of(options, cells_, seeds_.at(0))),
         runner_options_(options.search.runner_options(plans_, seeds_.size() + setup_.swept.size())),
@@ -200,7 +187,7 @@ class CampaignSession {
         fmt::print("  guided    {} to learn from in {}\n", counted(guide_->corpus().size(), "run"),
                    guide_->corpus().folder().string());
       }
-      print_why_no_walks(plans_.front(), options_.plan.given());
+      print_why_no_walks(options_.request, plans_.front());
       failures_.print(campaign, located_records(runs));
       flush_output();
     }
@@ -316,7 +303,7 @@ class CampaignSession {
   }
 
   RunTally conclude(const Campaign& campaign, CampaignRunner& runs, Runner& runner,
-                   const CampaignProgress& progress, const ResultFiles& files) {
+                    const CampaignProgress& progress, const ResultFiles& files) {
     const double spent = progress.seconds();
     const coverage::SourceCoverage code = stored_code();  // The runs of `shrink` do not count.
     if (has_failed_run_)

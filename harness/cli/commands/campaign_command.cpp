@@ -72,6 +72,7 @@ void add_campaign_command(Command& program) {
     const ResultFiles files("faultline campaign", options->wanted_files());
     return files.watch([&] {
       choose_seeds(*options, command);
+      options->request = options->flags.request(option_set(&TestPlan::seed));
       return run_campaign(*options, command, files);
     });
   };

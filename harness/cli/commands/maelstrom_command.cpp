@@ -32,7 +32,7 @@
 #include "harness/plan/flag_values.hpp"
 #include "harness/planning/assembly.hpp"
 #include "harness/planning/maelstrom_plans.hpp"
-#include "harness/planning/plan_options.hpp"
+#include "harness/planning/request_checks.hpp"
 #include "harness/recordings/recorded_run.hpp"
 #include "harness/search/engine/run_tally.hpp"
 #include "harness/search/sources/series.hpp"

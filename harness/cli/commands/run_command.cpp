@@ -19,7 +19,6 @@
 #include "harness/environments/virtual/command/command_streams.hpp"
 #include "harness/environments/virtual/loading/image.hpp"
 #include "harness/plan/flag_values.hpp"
-#include "harness/planning/plan_options.hpp"
 #include "harness/recordings/recorded_run.hpp"
 #include "harness/recordings/scratch_folder.hpp"
 #include "harness/recordings/version.hpp"

@@ -26,7 +26,7 @@ void add_sweep_command(Command& program) {
     if (option.name == "--keep-going") option.doc = "do not stop at the first failure";
     for (const char* name :
          {"--nemesis", "--nemesis-interval", "--sequences", "--burst", "--swarm", "--branches",
-          "--prefer", "--runs-per-start", "--tree", "--survey", "--first-strike"}) {
+          "--prefer", "--runs-per-start", "--survey", "--first-strike"}) {
       if (option.name == name)
         option.group = "";  // These are for other runs, so --help hides them.
     }
@@ -35,12 +35,10 @@ void add_sweep_command(Command& program) {
   command.run = [options, &command] {
     const ResultFiles files("faultline sweep", options->wanted_files());
     const auto sweep = [&] {
-      if (command.find_option("--seed")->values() == std::vector<std::string>{"random"}) {
+      if (command.find_option("--seed")->values() == std::vector<std::string>{"random"})
         options->draw_seeds(command, 1);
-      } else {
-        options->seeds = std::to_string(options->plan.seed());
-        options->plan.give("--seed", options->seeds);
-      }
+      options->request = options->flags.request().with_default(&TestPlan::seed, TestPlan().seed);
+      if (!options->has_fresh_seeds) options->seeds = std::to_string(options->request.values.seed);
       return run_campaign(*options, command, files);
     };
     return files.watch(sweep);

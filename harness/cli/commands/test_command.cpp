@@ -18,6 +18,7 @@
 #include "harness/failures/checked_known_bugs.hpp"
 #include "harness/plan/flag_values.hpp"
 #include "harness/planning/assembly.hpp"
+#include "harness/planning/request_checks.hpp"
 #include "harness/recordings/schedule_file.hpp"
 #include "harness/recordings/test_files.hpp"
 #include "harness/registry/registry.hpp"
@@ -70,22 +71,23 @@ void refuse_plan_flags(const TestOptions& options, std::string_view with) {
 // The options of a scenario's file are added to `options`.
 ScheduledTest wanted(TestOptions& options) {
   if (options.scenario) {
-    const ScenarioTest opened = open_scenario(*options.scenario, options.plan);
-    options.plan = opened.options;
+    const ScenarioTest opened = open_scenario(*options.scenario, options.request);
+    options.request = options.series.is_given() ? opened.request : for_single_run(opened.request);
     return opened.test;
   }
   if (!options.schedule) {
-    ScheduledTest from_flags{options.plan.plan(), {}};
+    if (!options.series.is_given()) options.request = for_single_run(options.request);
+    ScheduledTest from_flags{plan_for(options.request), {}};
     from_flags.random = true;
     check_names(from_flags.plan);
-    options.plan.refuse_idle_options(from_flags.plan);
+    refuse_idle_options(options.request, from_flags.plan);
     // Options that do not fit together are reported before anything is printed or stored.
     require<UsageError>(assemble(from_flags.plan));
     return from_flags;
   }
   refuse_plan_flags(options, "--schedule");
   const Source file = require<UsageError>(Source::open(*options.schedule));
-  return require<UsageError>(read_schedule(file, options.plan.given_versions()));
+  return require<UsageError>(read_schedule(file, options.request.values.versions));
 }
 
 bool names_several_tests(const TestOptions& options) {
@@ -95,13 +97,13 @@ bool names_several_tests(const TestOptions& options) {
 }
 
 RunTally test_several(const TestOptions& options, const SeedsToTry& seeds,
-                     const ResultFiles& files) {
+                      const ResultFiles& files) {
   std::vector<std::string> names = options.tests;
   if (names.empty()) names = {options.schedules ? *options.schedules : *options.scenario};
   const char* const with = options.schedules ? "--schedules" : "a schedule";
   return test_schedules({.names = std::move(names),
                          .is_of_scenarios = options.scenario.has_value(),
-                         .plan = options.plan,
+                         .request = options.request,
                          .refuse_plan_flags = [&] { refuse_plan_flags(options, with); },
                          .seeds = seeds,
                          .keep_going = options.series.keep_going,
@@ -115,10 +117,10 @@ RunTally test_several(const TestOptions& options, const SeedsToTry& seeds,
 
 RunTally run_wanted(TestOptions& options, const ResultFiles& files) {
   sort_tests(options);
-  const SeedsToTry seeds = options.series.read(options.plan.is_typed("--seed"), kMostRuns);
+  Request& request = options.request = options.flags.request();
+  const SeedsToTry seeds = options.series.read(request.has(&TestPlan::seed), kMostRuns);
   if (names_several_tests(options)) return test_several(options, seeds, files);
-  if (seeds.listed && !options.schedule)
-    options.plan.give("--seed", std::to_string(seeds.listed->at(0)));
+  if (seeds.listed && !options.schedule) request.set(&TestPlan::seed, seeds.listed->at(0));
   ScheduledTest test = wanted(options);
   if (seeds.listed) test.runs = 1;
   require<UsageError>(checked_known_bugs(test.plan.target));
@@ -151,7 +153,7 @@ void add_test_command(Command& program) {
                       {"test --seeds 1-20", "20 runs with random faults"}};
   command.common = {"--target", "--env",  "--set",   "--nodes", "--workload",   "--nemesis",
                     "--bug",    "--seed", "--seeds", "--for",   "--keep-going", "--junit"};
-  add_plan_options(options->plan, command);
+  options->flags.add_to(command);
   for (const Option& flag : command.options) options->plan_flags.push_back(&flag);
   command.add_value("tests", options->tests, "TEST",
                     "files or folders of tests, names from the catalogue of scenarios, or all of "

@@ -29,7 +29,7 @@ std::string repeat_of_seed(const FinishedTrial& run) {
 // under every seed, so only a failure of the first seed gets this note.
 std::string note_on_refusals(const FinishedTrial& run) {
   const auto stored = RunDirectory::open("", run.outcome.directory);
-  if (!stored || !is_first_run(run.trial.test.plan)) return "";
+  if (!stored || run.trial.test.plan.seed != kQuietSeed) return "";
   const std::string refused = refused_features(*stored);
   if (refused.empty()) return "";
   return fmt::format("  note: the command asked for something that virtual time lacks ({})\n",
@@ -72,7 +72,7 @@ void SeedGroups::add(FinishedTrial run) {
 void SeedGroups::add_to(const Key& key, Group one) {
   const auto rank = [](const Group& group) {
     const std::int64_t holds = group.example->outcome.tally.faults();
-    return std::tuple(!group.is_first_finding, !is_first_run(group.example->trial.test.plan),
+    return std::tuple(!group.is_first_finding, group.example->trial.test.plan.seed != kQuietSeed,
                       holds == 0, holds, group.example->trial.id);
   };
   Group& group = groups_[key];

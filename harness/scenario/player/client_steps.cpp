@@ -60,7 +60,8 @@ Op api_call_of(const Step& step) {
 }
 
 bool is_literal(const Step& step, const Load& load) {
-  if (verb_of(step).kind != VerbForm::Kind::operation || step.verb.is_among({Verb::writes, Verb::load}))
+  if (verb_of(step).kind != VerbForm::Kind::operation ||
+      step.verb.is_among({Verb::writes, Verb::load}))
     return false;
   return load.has(function_of(step, load)) && (step.verb != Verb::write || step.has("value"));
 }
@@ -150,8 +151,8 @@ Task<Player::Outcome> Player::operate(const Step& step, const Roles& roles, Time
     co_return outcome;
   }
   const std::vector<std::optional<Op>> calls = calls_of(step);
-  const bool must_succeed =
-      !step.has("expect") && !reads_latest_writes(step) && (via.empty() || step.verb == Verb::writes);
+  const bool must_succeed = !step.has("expect") && !reads_latest_writes(step) &&
+                            (via.empty() || step.verb == Verb::writes);
   // A write finds out by itself when the cluster serves, and shows an outage meanwhile.
   const Duration patience = patience_of(step, begin + kMoment);
   const Duration for_leader = must_succeed && !calls.front() ? 0 : patience;

@@ -163,7 +163,8 @@ struct FaultStep {
       if (kind == nullptr || is_cure(f)) continue;
       const bool is_upkeep = kind->has(FaultKind::is_own) ? f != kind->strike.f
                                                           : f == kCompactStore || f == kDefragment;
-      if (step.verb == Verb::fault ? kind->name != plain_text(step.get("name")) : !is_upkeep) continue;
+      if (step.verb == Verb::fault ? kind->name != plain_text(step.get("name")) : !is_upkeep)
+        continue;
       if (step.verb == Verb::maintain && kind->has(FaultKind::is_own)) {
         for (const NodeId node : nodes()) all.push_back(invocation(f, node_name(node)));
       } else {

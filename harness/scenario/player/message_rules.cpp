@@ -63,7 +63,8 @@ std::vector<std::string> selectors_of(const Step& step, std::int64_t term) {
 }
 
 bool is_about_messages(const Step& step) {
-  return verb_of(step).function == kStartMessages || (step.verb == Verb::await && step.has("message"));
+  return verb_of(step).function == kStartMessages ||
+         (step.verb == Verb::await && step.has("message"));
 }
 
 std::vector<MessageRule> election_rules(NodeId favourite, const NodeSet& nodes,

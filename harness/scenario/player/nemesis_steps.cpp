@@ -40,8 +40,9 @@ Task<Player::Outcome> Player::inject(const Step& step, const Roles& roles) {
   Outcome outcome;
   if (ops.empty()) {
     const bool lacks_links = step.verb.is_among({Verb::packet, Verb::hold, Verb::drop});
-    outcome = {step.verb == Verb::allow ? step.fields.empty() : step.verb == Verb::heal && roles.empty(),
-               lacks_links ? "it names no link" : "there was nothing to " + step.verb.word()};
+    outcome = {
+        step.verb == Verb::allow ? step.fields.empty() : step.verb == Verb::heal && roles.empty(),
+        lacks_links ? "it names no link" : "there was nothing to " + step.verb.word()};
   }
   if (ops.empty() && is_heal && mentions(step, "leader follower followers any"))
     outcome.text += "; roles change, so use a name or 'latest'";

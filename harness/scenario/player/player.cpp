@@ -116,8 +116,8 @@ Task<> Player::prepare(const Scenario& scenario) {
     needs_.has_literals |=
         is_literal(*step, *load_) && (step->verb != Verb::read || step->has("returns"));
     needs_.expects_results |= step->has("returns");
-    needs_.leaves_ops_open |=
-        is_lenient_ || (verb_of(*step).kind == VerbForm::Kind::operation && !waits_for_outcome(*step));
+    needs_.leaves_ops_open |= is_lenient_ || (verb_of(*step).kind == VerbForm::Kind::operation &&
+                                              !waits_for_outcome(*step));
     needs_.follows_leaders |=
         step->has("new-leader") || (step->verb == Verb::expect && !step->has("never"));
     needs_.counts_messages |=

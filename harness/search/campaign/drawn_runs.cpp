@@ -4,9 +4,9 @@
 #include <utility>
 
 #include "harness/core/api_driver.hpp"
-#include "harness/plan/dimensions.hpp"
+#include "harness/plan/draw.hpp"
 #include "harness/plan/environment_traits.hpp"
-#include "harness/recordings/repeat_arguments.hpp"
+#include "harness/planning/repeat_arguments.hpp"
 
 namespace faultline {
 

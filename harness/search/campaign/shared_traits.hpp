@@ -9,7 +9,6 @@
 
 #include "harness/search/records/campaign.hpp"
 
-
 namespace faultline {
 
 // Only comparable runs are counted. For example, the cases of a sweep draw no options.

@@ -12,7 +12,6 @@
 
 #include "harness/search/records/json_fields.hpp"
 
-
 namespace faultline {
 namespace {
 

@@ -6,7 +6,6 @@
 
 #include "harness/core/errors.hpp"
 #include "harness/plan/flag_values.hpp"
-#include "harness/planning/plan_options.hpp"
 #include "harness/store/atomic_file.hpp"
 #include "harness/store/source.hpp"
 

@@ -4,14 +4,12 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
-#include <array>
 #include <set>
 #include <utility>
 
 #include "harness/api/api.hpp"
 #include "harness/core/errors.hpp"
 #include "harness/plan/environment_traits.hpp"
-#include "harness/plan/options.hpp"
 #include "harness/planning/plan_defaults.hpp"
 #include "harness/planning/scenario_plans.hpp"
 #include "harness/registry/api_targets.hpp"
@@ -23,10 +21,13 @@ namespace faultline {
 namespace {
 
 // These shape the load and the timing. None of them is a part of what the system promises.
-constexpr std::array kDispensableOptions{
-    "--latency",  "--rate",        "--resend-interval",    "--switches",
-    "--values",   "--ops-per-key", "--key-count",          "--max-txn-length",
-    "--all-lead", "--prefer",      "--max-writes-per-key", "--first-strike"};
+// clang-format off
+constexpr PlanOption::Field kDispensableOptions[]{
+    &TestPlan::latency, &TestPlan::rate, &TestPlan::resend_interval, &TestPlan::switches,
+    &TestPlan::values, &TestPlan::ops_per_key, &TestPlan::key_count, &TestPlan::max_txn_length,
+    &TestPlan::all_lead, &TestPlan::preferred, &TestPlan::max_writes_per_key,
+    &TestPlan::first_strike};
+// clang-format on
 
 bool is_drawn(const std::string& setting, const TargetEntry& target) {
   const std::string name = setting.substr(0, setting.find('='));
@@ -38,9 +39,8 @@ bool is_drawn(const std::string& setting, const TargetEntry& target) {
 std::optional<Draft> with_fitted_clients(const Draft& draft, int nodes) {
   TestPlan plan = draft.options;
   plan.nodes = nodes;
-  Fields kept = draft.given;
-  kept.erase("--concurrency");
-  kept.erase("--threads-per-key");
+  const OptionSet kept =
+      draft.given & ~option_set(&TestPlan::concurrency, &TestPlan::threads_per_key);
   std::optional<Draft> fitted = Draft::of(plan, kept, draft.scenario);
   if (!fitted ||
       (nodes == draft.options.nodes && fitted->options.concurrency >= draft.options.concurrency))
@@ -63,9 +63,10 @@ std::vector<int> smaller_clusters(const Draft& draft, const TargetEntry& target)
 
 }  // namespace
 
-std::optional<Draft> Draft::of(const TestPlan& plan, Fields kept, scenario::Scenario scenario) {
-  kept.insert({"--scenario", "--swarm", "--seed"});
-  Draft draft{plan, std::move(kept), std::move(scenario)};
+std::optional<Draft> Draft::of(const TestPlan& plan, OptionSet kept, scenario::Scenario scenario) {
+  kept |=
+      option_set(&TestPlan::scenario, &TestPlan::scenario_name, &TestPlan::swarm, &TestPlan::seed);
+  Draft draft{plan, kept, std::move(scenario)};
   draft.options.swarm = false;
   draft.options.scenario_name = "regression";
   draft.scenario.about.clear();
@@ -73,7 +74,7 @@ std::optional<Draft> Draft::of(const TestPlan& plan, Fields kept, scenario::Scen
   std::optional<TestPlan> whole = draft.plan(plan.seed);
   if (!whole) return std::nullopt;
   draft.options = std::move(*whole);
-  draft.given.merge(options_of_scenario());
+  draft.given |= options_of_scenario();
   name_settings_of_bugs(draft.options);
   return draft;
 }
@@ -91,21 +92,18 @@ std::optional<TestPlan> Draft::plan(std::uint64_t seed) const {
   TestPlan wanted = options;
   wanted.seed = seed;
   wanted.scenario = to_yaml(played);
-  Result<TestPlan> whole = complete_plan(wanted, given);
+  Result<TestPlan> whole = complete_plan(Request::of(wanted, given));
   if (!whole || find_obstacle(played, *whole)) return std::nullopt;
+  whole->requested = {};  // Nobody has asked for most of these options.
   return std::move(*whole);
 }
 
-Fields options_of_scenario() {
-  Fields fields;
-  for (const PlanOption& option : plan_options()) {
-    if (!option.has(PlanOption::random_faults)) fields.emplace(option.flag);
-  }
-  for (const char* flag :
-       {"--schedule", "--survey", "--start-seed", "--reseed", "--lose", "--trace", "--capture",
-        "--keep-data", "--require", "--failed-with", "--failed-in"})
-    fields.erase(flag);
-  return fields;
+OptionSet options_of_scenario() {
+  return ~options_with(PlanOption::random_faults) &
+         ~option_set(&TestPlan::requires_waits, &TestPlan::survey, &TestPlan::start_seed,
+                     &TestPlan::reseeds, &TestPlan::lost_messages, &TestPlan::trace,
+                     &TestPlan::capture, &TestPlan::keep_data, &TestPlan::requirements,
+                     &TestPlan::failed_with, &TestPlan::failed_in);
 }
 
 std::vector<Draft> with_one_option_less(const Draft& draft) {
@@ -126,7 +124,7 @@ std::vector<Draft> with_one_option_less(const Draft& draft) {
     std::erase(gentle.scenario.needs, kPowerFailures);
     if (!needs_power_failures(gentle.scenario)) all.push_back(std::move(gentle));
   }
-  for (const char* flag : kDispensableOptions) all.emplace_back(draft).given.erase(flag);
+  for (const auto& field : kDispensableOptions) all.emplace_back(draft).given &= ~option_set(field);
 
   const std::optional<TestPlan> now = draft.plan(draft.options.seed);
   const bool is_promised = now && missing_promise(draft.scenario, *now).empty();

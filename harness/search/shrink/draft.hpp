@@ -7,20 +7,20 @@
 #include <string>
 #include <vector>
 
-#include "harness/plan/plan.hpp"
+#include "harness/plan/options.hpp"
 #include "harness/search/shrink/step_edits.hpp"
 
 namespace faultline {
 
 struct Draft {
   TestPlan options;
-  Fields given;  // the options that count; the others follow from the steps
+  OptionSet given;  // the options that count; the others follow from the steps
   scenario::Scenario scenario;
   int turns = 0;  // see in_loop(); with 0 the steps are played just as they are
 
   // Returns a draft with all options that `plan` has for these steps, or nullopt if it cannot play
   // them. The plan must be complete, and only the `kept` options are taken from it.
-  static std::optional<Draft> of(const TestPlan& plan, Fields kept, scenario::Scenario scenario);
+  static std::optional<Draft> of(const TestPlan& plan, OptionSet kept, scenario::Scenario scenario);
 
   std::size_t size() const { return count_steps(scenario.steps); }
   Draft with_steps(StepList steps) const;
@@ -30,7 +30,7 @@ struct Draft {
 
 // Returns the options of a plan with steps that a draft keeps: all but those that only describe one
 // run, or draw random faults.
-Fields options_of_scenario();
+OptionSet options_of_scenario();
 
 // Returns the draft with fewer nodes, with fewer clients, and without each option that has an
 // effect. An option stays if a correct system could fail without it.

@@ -47,7 +47,8 @@ class DraftChoice {
     draft.turns = turns;
     // A single node has no other to be compared with, so once fixed it needs the last restart.
     const auto compares_alone = [](const scenario::Step& step) {
-      return step.verb == scenario::Verb::compare && step.get("across", "nodes") != Value("nodes") &&
+      return step.verb == scenario::Verb::compare &&
+             step.get("across", "nodes") != Value("nodes") &&
              step.get("across") != Value(kErrorsOccasion);
     };
     if (tests_api(draft.options) && draft.options.is_in_virtual_time() && draft.options.nodes == 1)
@@ -118,7 +119,7 @@ class DraftChoice {
     if (!tally.shortest || tally.shortest->plan.bugs.empty()) return true;
     Draft sound{tally.shortest->plan, options_of_scenario(),
                 *scenario::steps_of(tally.shortest->plan)};
-    sound.given.insert({"--swarm", "--failed-in"});
+    sound.given |= option_set(&TestPlan::swarm, &TestPlan::failed_in);
     sound.options.bugs.clear();
     sound.options.failed_in = kSureFailure;
     const auto has_passed = [](const DraftTally& all) { return all.passed == all.rate.tried; };

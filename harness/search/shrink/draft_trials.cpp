@@ -113,7 +113,7 @@ DraftTally DraftTrials::measure(const Draft& draft, int most,
 std::vector<std::string> DraftTrials::unplayed_steps(Draft draft) {
   draft.options.fail_fast = false;
   draft.options.failed_in = kSureFailure;
-  draft.given.insert({"--no-fail-fast", "--failed-in"});
+  draft.given |= option_set(&TestPlan::fail_fast, &TestPlan::failed_in);
   std::vector<std::string> steps;
   std::optional<Trial> trial = trial_of(draft, 0);
   if (!trial || !draft.scenario.is_lenient) return steps;

@@ -70,13 +70,13 @@ class DraftList {
  public:
   explicit DraftList(TestPlan plan) : plan_(std::move(plan)) {}
 
-  void add_as_it_is(const Scenario& scenario, const Fields& kept) {
+  void add_as_it_is(const Scenario& scenario, OptionSet kept) {
     if (auto draft = Draft::of(plan_, kept, scenario)) all_.push_back(std::move(*draft));
   }
 
   // A failure mostly needs only the last few rounds. Its cause may also lie long before it, as that
   // of a lost write does. The first steps stay if they start the load or the holds.
-  void add_loops(Scenario scenario, const Fields& kept) {
+  void add_loops(Scenario scenario, OptionSet kept) {
     constexpr std::size_t kFirstSteps = 2;
     constexpr std::size_t kShortestEnd = 12;
     constexpr std::size_t kWindow = 48;
@@ -102,7 +102,7 @@ class DraftList {
   }
 
   // Only a lenient scenario can do without some of its steps, but it waits for less.
-  void add_forms(Scenario scenario, const Fields& kept) {
+  void add_forms(Scenario scenario, OptionSet kept) {
     if (destroys_data(scenario.steps)) return add_as_it_is(scenario, kept);
     const Scenario strict = scenario;
     scenario.is_lenient = true;
@@ -115,8 +115,8 @@ class DraftList {
   void add_retellings(const History& history, bool needs_load) {
     for (const StepList& steps : retellings_of(plan_, history)) {
       const bool has_load = steps.front().verb == Verb::load;
-      Fields kept = options_of_system();
-      if (has_load) kept.insert({"--rate", "--values"});
+      OptionSet kept = options_of_system();
+      if (has_load) kept |= option_set(&TestPlan::rate, &TestPlan::values);
       if (!needs_load) add_forms({.steps = steps}, kept);
       if (needs_load && has_load) add_loops({.steps = steps}, kept);
     }
@@ -132,15 +132,15 @@ class DraftList {
       if (some.empty() || some.back().verb != Verb::compare) some.push_back(all.back());
       return some;
     };
-    std::vector<StepList> forms{with_only({Verb::call}), with_only({Verb::call, Verb::compare}), all};
+    std::vector<StepList> forms{with_only({Verb::call}), with_only({Verb::call, Verb::compare}),
+                                all};
     // Unless a snapshot is forced, many calls may be needed only to fill the log.
     if (std::ranges::count(given_target(plan_.target).own_faults, api::kSnapshotFault) > 0 &&
         !is_of_twin) {
       forms.insert(forms.begin(), with_only({Verb::call}));
       forms.front().back() = {Verb::compare, {{"across", "snapshot"}}};
     }
-    Fields kept = options_of_system();
-    kept.emplace("--all-lead");
+    const OptionSet kept = options_of_system();
     const bool all_lead = std::exchange(plan_.all_lead, false);
     for (const StepList& steps : forms) add_as_it_is({.steps = steps, .is_lenient = true}, kept);
     plan_.all_lead = all_lead;
@@ -210,8 +210,8 @@ class DraftList {
     return all;
   }
 
-  static Fields options_of_system() {
-    return flags_with(PlanOption::of_cluster | PlanOption::of_system);
+  static OptionSet options_of_system() {
+    return options_with(PlanOption::of_cluster | PlanOption::of_system);
   }
 
   TestPlan plan_;

@@ -65,8 +65,8 @@ class Reteller {
         if (has_failed)
           add_api_call(outcome->anomalies[0].call, outcome->anomalies[0].drawn_arguments, "");
         if (has_failed || op.error.empty())
-          steps_.push_back(
-              step_with(Verb::compare, has_failed ? outcome->anomalies[0].occasion : occasion_of(op)));
+          steps_.push_back(step_with(
+              Verb::compare, has_failed ? outcome->anomalies[0].occasion : occasion_of(op)));
         if (has_failed) break;
         if (occasion_of(op) != "nodes" && cluster_.harms().empty()) names_.clear();
       } else if (op.is_nemesis()) {
@@ -195,7 +195,8 @@ class Reteller {
       if (!after.harms().empty() || !after.cut().empty()) {
         const bool has_nodes =
             fault->kind->has(FaultKind::heals_by_node) && !nodes_named(done).empty();
-        step = has_nodes ? step_with(Verb::heal, roles_of(nodes_named(done))) : step_with(Verb::nemesis, f);
+        step = has_nodes ? step_with(Verb::heal, roles_of(nodes_named(done)))
+                         : step_with(Verb::nemesis, f);
       }
     } else {
       step = {Verb::nemesis, {{"function", f}, {"value", with_names(done.value)}}};

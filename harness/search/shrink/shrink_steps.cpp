@@ -194,7 +194,8 @@ class StepShrinker {
     std::vector<std::string> kinds;
     for (const scenario::Step* step : all_steps(best().scenario.steps)) {
       const std::string kind = kind_of_step(*step);
-      if (step->verb == scenario::Verb::call && std::ranges::count(kinds, kind) == 0) kinds.push_back(kind);
+      if (step->verb == scenario::Verb::call && std::ranges::count(kinds, kind) == 0)
+        kinds.push_back(kind);
     }
     for (std::size_t size = kinds.size() / 2; size > 0; size /= 2) {
       const auto without_part = [&](std::size_t part) {

@@ -80,13 +80,15 @@ bool is_write(const Step& step) {
 }
 
 bool is_fault(const Step& step) {
-  return verb_of(step).kind == VerbForm::Kind::fault || verb_of(step).kind == VerbForm::Kind::action;
+  return verb_of(step).kind == VerbForm::Kind::fault ||
+         verb_of(step).kind == VerbForm::Kind::action;
 }
 
 std::size_t count_safeguards(const StepList& steps) {
   return static_cast<std::size_t>(std::ranges::count_if(all_steps(steps), [](const Step* step) {
     const VerbForm::Kind kind = verb_of(*step).kind;
-    return kind == VerbForm::Kind::control || kind == VerbForm::Kind::action || kind == VerbForm::Kind::heal;
+    return kind == VerbForm::Kind::control || kind == VerbForm::Kind::action ||
+           kind == VerbForm::Kind::heal;
   }));
 }
 
@@ -124,8 +126,9 @@ StepList without_expectations(const StepList& steps) {
 
 bool destroys_data(const StepList& steps) {
   return any_step(steps, [](const Step& step) {
-    const Symbol f = step.verb == Verb::nemesis ? Symbol::of(scenario::plain_text(step.get("function")))
-                                            : verb_of(step).function;
+    const Symbol f = step.verb == Verb::nemesis
+                         ? Symbol::of(scenario::plain_text(step.get("function")))
+                         : verb_of(step).function;
     const FaultKind* const kind = fault_kind_of(f);
     return f == kStartCorruption || (kind != nullptr && kind->has(FaultKind::damages_data));
   });
@@ -142,14 +145,16 @@ bool is_fair(const StepList& fewer, const StepList& steps) {
 bool can_loop(const StepList& steps) {
   // Most checkers take a value for one operation, so `add: 7` must not come twice.
   const auto is_unique = [](const Step& step) {
-    return step.verb == Verb::trap || (is_function(step) && step.verb != Verb::call && step.has("value"));
+    return step.verb == Verb::trap ||
+           (is_function(step) && step.verb != Verb::call && step.has("value"));
   };
   return !destroys_data(steps) && !any_step(steps, is_unique);
 }
 
 bool has_look(const StepList& steps) {
-  return any_step(steps,
-                  [](const Step& step) { return step.verb.is_among({Verb::read, Verb::compare}); });
+  return any_step(steps, [](const Step& step) {
+    return step.verb.is_among({Verb::read, Verb::compare});
+  });
 }
 
 StepList in_loop(StepList steps, int turns) {
@@ -187,7 +192,8 @@ std::string kind_of_step(const Step& step) {
 std::vector<std::string> frequent_kinds(const StepList& steps) {
   std::map<std::string, std::size_t> counts;
   for (const Step* step : all_steps(steps)) {
-    if (is_function(*step) ? step->verb == Verb::read : !is_fault(*step)) ++counts[kind_of_step(*step)];
+    if (is_function(*step) ? step->verb == Verb::read : !is_fault(*step))
+      ++counts[kind_of_step(*step)];
   }
   std::vector<std::string> kinds;
   for (const auto& [kind, count] : counts) {

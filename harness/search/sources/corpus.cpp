@@ -10,7 +10,7 @@
 #include "harness/core/errors.hpp"
 #include "harness/core/tools/stable_hash.hpp"
 #include "harness/core/tools/utf8.hpp"
-#include "harness/recordings/repeat_arguments.hpp"
+#include "harness/planning/repeat_arguments.hpp"
 #include "harness/store/atomic_file.hpp"
 #include "harness/store/source.hpp"
 

@@ -59,7 +59,6 @@ void SeedSearch::remember(const RunFailures& failures, Ingredients ingredients) 
 // An ingredient cannot be avoided if the user has given it, or if it is the only kind of fault.
 bool SeedSearch::is_avoidable(const std::string& ingredient, std::uint64_t seed) {
   const auto [known, is_new] = avoidable_.try_emplace(ingredient, false);
-  if (seed == TestPlan().seed) ++seed;  // The first run draws less than all others.
   try {
     if (is_new) known->second = !insists_on(draw_(seed, {ingredient}), ingredient);
   } catch (const UsageError&) {  // There is no plan without it.

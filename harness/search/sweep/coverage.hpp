@@ -7,7 +7,6 @@
 
 #include "harness/search/records/campaign.hpp"
 
-
 namespace faultline::sweep {
 
 struct Share {

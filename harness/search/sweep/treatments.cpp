@@ -199,8 +199,8 @@ TestPlan unrolled(TestPlan survey) {
   Scenario flat = steps_of(survey);
   for (const Step& step : std::exchange(flat.steps, {})) {
     const Value times = step.get("times", 1);
-    if (!step.verb.is_among({Verb::repeat, Verb::steps}) || !times.is_integer() || times.integer() < 1 ||
-        times.integer() > kMaxTimes) {
+    if (!step.verb.is_among({Verb::repeat, Verb::steps}) || !times.is_integer() ||
+        times.integer() < 1 || times.integer() > kMaxTimes) {
       flat.steps.push_back(step);
       continue;
     }
@@ -213,7 +213,9 @@ TestPlan unrolled(TestPlan survey) {
 
 TestPlan with_recovery(TestPlan survey) {
   Scenario whole = steps_of(survey);
-  const auto starts = [](const Step* step) { return step->verb.is_among({Verb::start, Verb::restart}); };
+  const auto starts = [](const Step* step) {
+    return step->verb.is_among({Verb::start, Verb::restart});
+  };
   if (std::ranges::any_of(all_steps(whole.steps), starts) || !Promises(survey).allow(kKills))
     return survey;
   whole.steps.insert(whole.steps.end(), {{Verb::heal},

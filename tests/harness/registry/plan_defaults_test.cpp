@@ -12,8 +12,8 @@
 
 #include "harness/core/nemesis_op.hpp"
 #include "harness/planning/assembly.hpp"
+#include "harness/planning/repeat_arguments.hpp"
 #include "harness/planning/survival_pool.hpp"
-#include "harness/recordings/repeat_arguments.hpp"
 #include "harness/recordings/schedule_file.hpp"
 #include "harness/report/content/facts/run_facts.hpp"
 #include "harness/session/single_run.hpp"
@@ -77,7 +77,7 @@ TEST(DefaultFaults, TheUsualOnesHaveNoPartitionForOneNode) {
   EXPECT_THAT(plan_of("test --nodes 1 --env local").nemeses, ElementsAre("kill", "pause"));
   EXPECT_EQ(plan_of("test --nodes 2 --env local").nemeses, TestPlan().nemeses);
   EXPECT_THAT(plan_of("test --nodes 1 --nemesis partition").nemeses, ElementsAre("partition"));
-  EXPECT_EQ(unusual_options(plan_of("test --nodes 1 --env local")), "--nodes 1");
+  EXPECT_EQ(options_text(plan_of("test --nodes 1 --env local")), "--nodes 1");
 }
 
 TEST(DefaultFaults, EvenAShortRunOfFewNodesHasOne) {
@@ -205,8 +205,6 @@ TEST(TargetFolder, SaysHowManyNodesItHasUnlessTheUserDoes) {
   EXPECT_EQ(plan_of(test).concurrency, 6);
   EXPECT_EQ(plan_of(test + " --swarm").nodes, 2);
   EXPECT_EQ(plan_of(test + " --nodes 7").nodes, 7);
-  EXPECT_THAT(unusual_fields(plan_of(test)),
-              ElementsAre("--env", "--seed", "--target", "--workload"));
 }
 
 // `shrink` leaves such a plan if its time is up early.
@@ -214,7 +212,7 @@ TEST(WalkPlan, CanBePrintedWithoutItsSteps) {
   TestPlan plan = plan_of("test --walk 3");
   plan.scenario = {};
   plan.scenario_name.clear();
-  EXPECT_TRUE(unusual_fields(plan).contains("--walk"));
+  EXPECT_THAT(repeat_arguments(plan), testing::HasSubstr("--walk 3"));
 }
 
 TEST(TargetFolder, IsReadAgainOnlyWhenItsFileHasChanged) {

@@ -7,14 +7,15 @@
 #include <nlohmann/json.hpp>
 #include <optional>
 
-#include "harness/cli/command_line.hpp"
 #include "harness/cli/commands/maelstrom_command.hpp"
 #include "harness/cli/plan_flags.hpp"
 #include "harness/core/errors.hpp"
 #include "harness/core/tools/own_command.hpp"
+#include "harness/plan/spellings.hpp"
 #include "harness/planning/maelstrom_plans.hpp"
 #include "harness/planning/plan_defaults.hpp"
-#include "harness/recordings/repeat_arguments.hpp"
+#include "harness/planning/repeat_arguments.hpp"
+#include "harness/planning/request_checks.hpp"
 #include "tests/harness/registry/folders.hpp"
 
 namespace faultline::repeat_test {
@@ -134,6 +135,11 @@ std::string draw_place(Rng& rng) {
                             {"--ssh-known-hosts", {"none", "~/hosts"}}});
 }
 
+// Returns the options in which the plans differ, as the first one has them.
+std::string difference_of(const TestPlan& a, const TestPlan& b) {
+  return a == b ? "" : arguments(Request::of(a, differences(a, b)));
+}
+
 class RandomTests {
  public:
   RandomTests() {
@@ -167,19 +173,25 @@ TEST(Repeat, GivesTheSamePlan) {
   const RandomTests tests;
   std::map<std::string, int> changed;  // how often a field is not the usual one
   const auto usual = to_json(TestPlan());
-  for (std::uint64_t seed = 0; seed < 800; ++seed) {
+  for (std::uint64_t seed = 0, tried = 0; tried < 500; ++seed) {
     const auto typed = tests.draw(seed);
     if (!typed) continue;
+    ++tried;
     const TestPlan plan = cli::plan_of(*typed);
     const std::string repeat = repeat_arguments(plan);
     SCOPED_TRACE(fmt::format("seed {}: {}\nrepeat: {}", seed, *typed, repeat));
-    ASSERT_EQ(first_difference(cli::plan_of(repeat), plan), "");
+    ASSERT_EQ(difference_of(cli::plan_of(repeat), plan), "");
+    ASSERT_EQ(repeat, arguments(Request::of(plan, plan.requested))) << "it needs no other option";
     const auto json = to_json(plan);
+    // A run that was stored without its request has all options in its command.
+    TestPlan older = cli::plan_of(repeat_arguments(*plan_from_json(json)));
+    older.swarm = plan.swarm;
+    ASSERT_EQ(difference_of(older, plan), "");
     for (const auto& [name, value] : json.items()) {
       if (!usual.contains(name) || usual[name] != value) ++changed[name];
     }
   }
-  // Containers are left out, since their plans cannot be made without Docker.
+  // Containers have a test of their own.
   for (const auto& [name, value] : usual.items()) {
     EXPECT_EQ(changed[name] > 0, name != "compose" && name != "containers") << name;
   }
@@ -187,22 +199,15 @@ TEST(Repeat, GivesTheSamePlan) {
 
 TEST(Repeat, OfASeriesGivesTheSamePlansForLaterSeeds) {
   const RandomTests tests;
-  const auto read = [](const std::string& arguments, PlanOptions& options) {
-    cli::Command program{"faultline", ""};
-    cli::add_plan_options(options, program.add_command("test", ""));
-    cli::read_arguments(program, shell_words(arguments));
-  };
   for (std::uint64_t seed = 0; seed < 400; ++seed) {
     const auto typed = tests.draw(seed);
     if (!typed) continue;
-    PlanOptions first;
-    read(*typed, first);
-    const std::string repeat = first.arguments_from(first.plan());
+    const Request first = cli::request_of(*typed);
+    const std::string repeat = arguments(settled(first));
     SCOPED_TRACE(fmt::format("seed {}: {}\nrepeat: {}", seed, *typed, repeat));
-    PlanOptions again;
-    read(repeat, again);
-    ASSERT_EQ(first_difference(again.plan(), first.plan()), "");
-    ASSERT_EQ(first_difference(again.plan(77), first.plan(77)), "");
+    const Request again = cli::request_of(repeat);
+    ASSERT_EQ(difference_of(plan_for(again), plan_for(first)), "");
+    ASSERT_EQ(difference_of(plan_of_seed(again, 77), plan_of_seed(first, 77)), "");
   }
 }
 
@@ -211,18 +216,26 @@ TEST(Repeat, NamesAWorkloadThatIsNotTheDefaultOfItsTarget) {
   const std::string test =
       "test --target " + write_folder(scratch / "kv", R"("workloads": ["set", "register"])");
   EXPECT_EQ(repeat_arguments(cli::plan_of(test + " --workload register")),
-            test + " --env local --workload register --seed 1");
+            test + " --no-swarm --workload register --seed 1");
 }
 
-TEST(Repeat, OfContainersLeavesOutTheirNumber) {
-  TestPlan given;
-  given.target = "etcd";
-  given.containers = {"app=kv"};
-  given.nodes = 1;
-  const TestPlan plan = *complete_plan(given, {"--target", "--containers"});
-  EXPECT_EQ(plan.nodes, 1);
-  EXPECT_EQ(repeat_arguments(plan),
-            "test --target etcd --env containers --containers app=kv --seed 1");
+// Only Docker could count the containers, so the request has their number.
+TEST(Repeat, OfContainersGivesTheSamePlan) {
+  for (std::uint64_t seed = 0, tried = 0; tried < 100; ++seed) {
+    Rng rng(seed);
+    const std::string typed =
+        fmt::format("test --target etcd --containers app=kv --nodes 3 --seed {}{}", seed,
+                    draw_options(rng, common_options()));
+    std::optional<TestPlan> plan;
+    try {
+      plan = require<UsageError>(complete_plan(cli::request_of(typed)));
+    } catch (const UsageError&) {
+      continue;
+    }
+    ++tried;
+    const Request again = cli::request_of(repeat_arguments(*plan));
+    ASSERT_EQ(difference_of(complete_plan(again).value(), *plan), "") << typed;
+  }
 }
 
 TEST(Repeat, OfMaelstromGivesTheSamePlan) {
@@ -255,7 +268,7 @@ TEST(Repeat, OfMaelstromGivesTheSamePlan) {
     const TestPlan plan = cli::plan_of_maelstrom(typed);
     const std::string repeat = maelstrom_target().arguments(plan);
     SCOPED_TRACE(fmt::format("seed {}: {}\nrepeat: {}", seed, typed, repeat));
-    ASSERT_EQ(first_difference(cli::plan_of_maelstrom(repeat), plan), "");
+    ASSERT_EQ(difference_of(cli::plan_of_maelstrom(repeat), plan), "");
   }
 }
 

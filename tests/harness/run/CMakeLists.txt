@@ -21,7 +21,7 @@ faultline_test(run_test CORE LABEL unit SOURCES
   requirement_test.cpp
   schedule_test.cpp
   slow_starts_test.cpp
-  swarm_test.cpp
+  draw_test.cpp
   LINK faultline_cli)
 faultline_test(run_property_test CORE LABEL property SOURCES
   determinism_test.cpp

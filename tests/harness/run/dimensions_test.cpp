@@ -1,6 +1,6 @@
 // Tests which options the seed varies in virtual time, and which it leaves alone.
-#include "harness/plan/dimensions.hpp"
 #include "harness/cli/plan_flags.hpp"
+#include "harness/plan/draw.hpp"
 
 #include <fmt/format.h>
 #include <gmock/gmock.h>
@@ -22,7 +22,7 @@ std::map<std::string, std::set<std::string>> tried(const std::string& fields,
   const ScratchDirectory scratch;
   const std::string folder = write_folder(scratch / "kv", fields);
   std::map<std::string, std::set<std::string>> values;
-  for (int seed = 2; seed < 120; ++seed) {
+  for (int seed = 1; seed < 120; ++seed) {
     const TestPlan plan = cli::plan_of(
         fmt::format("test --env virtual --target {} --seed {} {}", folder, seed, options));
     EXPECT_FALSE(plan.nemeses.empty()) << seed;
@@ -35,9 +35,9 @@ std::map<std::string, std::set<std::string>> tried(const std::string& fields,
 TEST(Dimensions, AnyShortSearchHasASingleNodeAndEachWorkload) {
   for (std::uint64_t first = 2; first < 2000; first += 13) {
     std::set<std::string> seen;
-    TestPlan plan;
+    TestPlan plan{.environment = "virtual"};
     for (plan.seed = first; plan.seed < first + 13; ++plan.seed)
-      seen.insert({std::to_string(draw_nodes(plan, 1)), draw_workload(plan, {"a", "b", "c"})});
+      seen.insert({std::to_string(draw_nodes({}, plan, 1)), draw_workload(plan, {"a", "b", "c"})});
     EXPECT_THAT(seen, testing::IsSupersetOf({"1", "3", "a", "b", "c"})) << first;
   }
 }

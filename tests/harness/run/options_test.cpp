@@ -37,7 +37,7 @@ TEST(Options, EachFieldHasOneRowAndSurvivesBeingStored) {
   for (const PlanOption& option : plan_options()) {
     const TestPlan plan = with_other_value(option);
     if (plan == TestPlan()) continue;
-    EXPECT_EQ(first_difference(plan, TestPlan()), option.flag);
+    EXPECT_EQ(differences(plan, TestPlan()), OptionSet().set(option.row())) << option.flag;
     const auto read = plan_from_json(to_json(plan));
     EXPECT_TRUE(read && *read == plan) << option.flag;
   }
@@ -50,7 +50,8 @@ TEST(Options, RealTimeRefusesExactlyThoseThatAreOnlyForVirtualTime) {
     plan.environment = "local";
     EXPECT_NE(check_options_of_virtual_time(plan).has_value(), option.has(PlanOption::only_virtual))
         << option.flag;
-    EXPECT_TRUE(check_options_of_virtual_time(without_options(plan, PlanOption::only_virtual)));
+    EXPECT_TRUE(
+        check_options_of_virtual_time(with_only(plan, ~options_with(PlanOption::only_virtual))));
   }
 }
 

@@ -7,7 +7,8 @@
 #include <nlohmann/json.hpp>
 
 #include "harness/core/errors.hpp"
-#include "harness/recordings/repeat_arguments.hpp"
+#include "harness/plan/spellings.hpp"
+#include "harness/planning/repeat_arguments.hpp"
 
 namespace faultline {
 namespace {
@@ -93,17 +94,46 @@ TEST(Plan, ItsArgumentsParseBack) {
   }
 }
 
-TEST(Plan, ArgumentsHoldTheSeedAndWhatIsUnusual) {
-  TestPlan plan = plan_of("test --seed 7");
-  EXPECT_EQ(repeat_arguments(plan), "test --seed 7");
-  plan.bugs = {"stale-read"};
-  EXPECT_EQ(repeat_arguments(plan), "test --bug stale-read --seed 7");
-  plan = plan_of("test --no-swarm --seed 7");
-  EXPECT_EQ(repeat_arguments(plan), "test --no-swarm --seed 7");
-  plan.nodes = 3;
-  EXPECT_EQ(repeat_arguments(plan), "test --no-swarm --seed 7 --nodes 3 --concurrency 10");
-  EXPECT_EQ(repeat_arguments(plan_of("test --env local --target etcd")),
-            "test --target etcd --env local --seed 1");
+TEST(Plan, IsRepeatedByItsRequestAndItsSeed) {
+  for (const char* typed : {"test --seed 7", "test --bug stale-read --seed 7",
+                            "test --no-swarm --seed 7 --nodes 5", "test --target etcd --seed 1"})
+    EXPECT_EQ(repeat_arguments(plan_of(typed)), typed);
+  EXPECT_EQ(repeat_arguments(plan_of("test --target etcd")),
+            "test --target etcd --no-swarm --seed 1");
+  TestPlan searched = plan_of("test --seed 7");
+  searched.fail_fast = false;
+  EXPECT_EQ(repeat_arguments(searched), "test --seed 7 --no-fail-fast");
+}
+
+TEST(Plan, HasItsRequestAfterItWasStored) {
+  const TestPlan plan = plan_of("test --seed 7 --rate 9");
+  auto stored = to_json(plan);
+  stored[kRequestField] = names_of_requested(plan);
+  EXPECT_EQ(stored[kRequestField].dump(), R"(["seed","rate"])");
+  EXPECT_EQ(repeat_arguments(*plan_from_json(stored)), "test --seed 7 --rate 9");
+}
+
+TEST(Plan, IsRepeatedByAllOptionsIfItHasNoRequestOrWasChanged) {
+  TestPlan changed = plan_of("test --seed 7");
+  const TestPlan older = *plan_from_json(to_json(changed));
+  ++changed.rate;
+  for (const TestPlan& plan : {older, changed}) {
+    for (const char* flag : {"--nemesis ", "--nodes ", "--rate ", "--latency ", "--set "})
+      EXPECT_THAT(repeat_arguments(plan), HasSubstr(flag));
+    EXPECT_EQ(plan_of(repeat_arguments(plan)), plan);
+  }
+}
+
+TEST(Request, TakesWhatItLacksFromTheDefaultsOfAFile) {
+  const Request file = cli::request_of("test --set a=1,b=2 --nodes 5 --rate 3 --require errors<1%");
+  const auto merged = [&file](const std::string& typed) {
+    return arguments(cli::request_of("test " + typed).with_defaults(file));
+  };
+  EXPECT_EQ(merged("--set b=3 --nodes n1 --concurrency 2n --require outage<5s"),
+            "test --nodes n1 --set b=3,a=1 --concurrency 2n --rate 3 --require "
+            "'outage<5s,errors<1%'");
+  EXPECT_EQ(merged("--set none --rate 4 --require none"),
+            "test --set none --nodes 5 --rate 4 --require none");
 }
 
 // Whoever gives fewer nodes has fewer processes and smaller groups by default; the arguments must

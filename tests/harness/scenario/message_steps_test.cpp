@@ -13,7 +13,7 @@
 namespace faultline::scenario::message_steps_test {
 namespace {
 
-using playing::plan_for;
+using playing::plan_playing;
 using playing::play;
 using testing::ElementsAre;
 using testing::HasSubstr;
@@ -102,7 +102,7 @@ TEST(ForbiddenLines, CountFromTheirStepOn) {
 
 TEST(MessageSteps, AreCheckedBeforeTheRun) {
   const auto obstacle = [](const std::string& steps, int nodes) {
-    const TestPlan plan = plan_for(steps, {.nodes = nodes});
+    const TestPlan plan = plan_playing(steps, {.nodes = nodes});
     const auto found = find_obstacle(require(steps_of(plan)), plan);
     return found ? found->what : "";
   };
@@ -114,7 +114,7 @@ TEST(MessageSteps, AreCheckedBeforeTheRun) {
 
 TEST(MessageSteps, NameNoKindThatCannotBeRead) {
   for (const std::string steps : {"drop: entries", "hold: vote", "elect: follower"}) {
-    TestPlan plan = plan_for(steps);
+    TestPlan plan = plan_playing(steps);
     plan.environment = "virtual";
     const auto found = find_obstacle(require(steps_of(plan)), plan);
     EXPECT_THAT(found ? found->what : "", HasSubstr("only with --env sim")) << steps;

@@ -17,8 +17,9 @@ using testing::HasSubstr;
 
 TestPlan plan_with(std::string_view text, TestPlan plan = {.nodes = 3}) {
   plan.scenario = text;
-  return require(
-      complete_plan(plan, {"--scenario", "--seed", "--nodes", "--target", "--workload", "--bug"}));
+  return require(complete_plan(
+      Request::of(plan, option_set(&TestPlan::scenario, &TestPlan::seed, &TestPlan::nodes,
+                                   &TestPlan::target, &TestPlan::workload, &TestPlan::bugs))));
 }
 
 RunInMemory play(const std::string& steps, TestPlan plan = {.nodes = 3}) {

@@ -11,14 +11,15 @@
 
 namespace faultline::scenario::playing {
 
-inline TestPlan plan_for(const std::string& steps, TestPlan plan = {.nodes = 3}) {
+inline TestPlan plan_playing(const std::string& steps, TestPlan plan = {.nodes = 3}) {
   plan.scenario = plan.scenario.text() + "steps: [write: 1, " + steps + "]";
-  return require(complete_plan(plan, {"--scenario", "--seed", "--nodes", "--target"}));
+  return require(complete_plan(Request::of(plan, option_set(&TestPlan::scenario, &TestPlan::seed,
+                                                            &TestPlan::nodes, &TestPlan::target))));
 }
 
 // Also checks that the run's schedule repeats it.
 inline RunInMemory play(const std::string& steps, TestPlan base = {.nodes = 3}) {
-  const TestPlan plan = plan_for(steps, std::move(base));
+  const TestPlan plan = plan_playing(steps, std::move(base));
   RunInMemory run = run_in_memory(plan);
   const Schedule schedule = schedule_of(run.history, Aims::as_given);
   const RunInMemory again = run_in_memory(plan, &schedule);

@@ -170,7 +170,7 @@ TEST(Stories, ALeaderThatCommitsWithALearnerInTheLastStepIsFound) {
       "demote: a, write: 2, drop: {message: entries, to: b}, "
       "write: {value: 3, via: l}";
   EXPECT_EQ(play(steps).report.verdict, Verdict::valid);
-  TestPlan plan = playing::plan_for(kNames + steps);
+  TestPlan plan = playing::plan_playing(kNames + steps);
   plan.bugs = {"learner-counts"};
   const Report report = run_in_memory(plan).report;
   const auto protocol = std::ranges::find(report.parts, "protocol", &Report::checker);
@@ -182,7 +182,7 @@ TEST(Stories, ANodeHasAClientForEachOperationThatIsLeftOpen) {
   const std::string steps = play("isolate: l, " + send + ", " + send + ", heal").steps;
   EXPECT_THAT(steps, testing::ContainsRegex("6 sent\n.*6 sent"));
   EXPECT_THAT(steps, Not(HasSubstr("WARNING")));
-  TestPlan few = playing::plan_for(kNames + "isolate: l, " + send + ", heal");
+  TestPlan few = playing::plan_playing(kNames + "isolate: l, " + send + ", heal");
   few.concurrency = 6;
   EXPECT_THAT(run_in_memory(few).steps, HasSubstr("has sent only 2 of 6 operations"));
 }

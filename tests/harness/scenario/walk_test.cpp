@@ -8,9 +8,9 @@
 
 #include "harness/cli/plan_flags.hpp"
 #include "harness/core/nemesis_op.hpp"
-#include "harness/plan/fault_mix.hpp"
+#include "harness/plan/draw.hpp"
 #include "harness/planning/plan_defaults.hpp"
-#include "harness/recordings/repeat_arguments.hpp"
+#include "harness/planning/repeat_arguments.hpp"
 #include "harness/recordings/scenario_file.hpp"
 #include "harness/recordings/scenario_tests.hpp"
 #include "harness/scenario/language.hpp"
@@ -32,7 +32,8 @@ TestPlan walk_with(const std::string& options, int seed) {
 }
 
 RunInMemory play(const std::string& text) {
-  return run_in_memory(require(complete_plan({.nodes = 3, .scenario = text}, {"--scenario"})));
+  return run_in_memory(require(
+      complete_plan(Request::of({.nodes = 3, .scenario = text}, option_set(&TestPlan::scenario)))));
 }
 
 std::vector<std::string> faults_of(const RunInMemory& run) {
@@ -116,7 +117,7 @@ TEST(Walk, IsRepeatedByItsCommandAndByItsFile) {
     EXPECT_EQ(cli::plan_of(repeat_arguments(plan)), plan);
     EXPECT_THAT(repeat_arguments(plan), Not(HasSubstr("--scenario")));
     require(replace_file(file, scenario_text(plan)));
-    const TestPlan stored = open_scenario(file, PlanOptions()).test.plan;
+    const TestPlan stored = open_scenario(file, Request()).test.plan;
     EXPECT_TRUE(run_in_memory(stored).history == run_in_memory(plan).history) << seed;
   }
 }
@@ -149,14 +150,27 @@ TEST(Walk, FindsBugsThatNeedSeveralFaults) {
   }
 }
 
+TestPlan drawn_plan(const Request& request, const Pool& pool) {
+  TestPlan plan = request.values;
+  draw_options(request, pool, plan);
+  return plan;
+}
+
 TEST(Walk, IsTheDefaultInVirtualTimeUnlessTheRunIsTimed) {
   const Pool pool{.nemeses = {{"kill", 50, 1}}, .has_points = true};
-  const TestPlan plan{.environment = "virtual", .seed = 2};
-  EXPECT_GT(default_plan(plan, {"--seed", "--env"}, pool).walk, 0);
-  EXPECT_EQ(default_plan(plan, {"--env"}, pool).walk, 0) << "the first seed";
-  EXPECT_EQ(default_plan(plan, {"--seed"}, pool).walk, 0) << "the simulator";
-  for (const char* flag : {"--walk", "--rate", "--time-limit", "--nemesis", "--sequences"})
-    EXPECT_EQ(default_plan(plan, {"--seed", "--env", flag}, pool).walk, 0) << flag;
+  const auto rounds = [&pool](const std::string& options) {
+    return drawn_plan(cli::request_of("test " + options), pool).walk;
+  };
+  EXPECT_GT(rounds("--env virtual --seed 1"), 0);
+  EXPECT_GT(rounds("--env virtual --seed 2"), 0);
+  EXPECT_EQ(rounds("--seed 2"), 0) << "the simulator";
+  for (const std::string option :
+       {"--walk 0", "--rate 5", "--time-limit 5", "--nemesis kill", "--sequences 5", "--no-swarm"})
+    EXPECT_EQ(rounds("--env virtual " + option), 0) << option;
+}
+
+TEST(Walk, DrawsItsFaultsEvenWithoutASwarm) {
+  EXPECT_NE(walk_with("--no-swarm", 5).nemeses, walk_with("--no-swarm", 6).nemeses);
 }
 
 TEST(Walk, HasEachKindOfFaultInAnyStretchOfSeeds) {
@@ -164,11 +178,12 @@ TEST(Walk, HasEachKindOfFaultInAnyStretchOfSeeds) {
                   .has_points = true,
                   .has_holds = true,
                   .has_messages = true};
-  TestPlan plan{.environment = "virtual"};
-  for (std::uint64_t first = 2; first < 50; ++first) {
+  Request request = cli::request_of("test --env virtual");
+  for (std::uint64_t first = 1; first < 50; ++first) {
     std::set<std::string> drawn;
-    for (plan.seed = first; plan.seed < first + 5; ++plan.seed) {
-      for (const std::string& name : draw_fault_mix(plan, {}, pool, true)) drawn.insert(name);
+    for (std::uint64_t seed = first; seed < first + 5; ++seed) {
+      request.set(&TestPlan::seed, seed);
+      for (const std::string& name : drawn_plan(request, pool).nemeses) drawn.insert(name);
     }
     EXPECT_THAT(drawn, testing::ElementsAre("hold", "kill", "lag", "message", "point"));
   }

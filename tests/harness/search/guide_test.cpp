@@ -1,13 +1,13 @@
 // Which run a guided campaign does next.
 #include "harness/search/sources/guide.hpp"
 #include "harness/cli/plan_flags.hpp"
+#include "harness/planning/repeat_arguments.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include <algorithm>
 
-#include "harness/recordings/repeat_arguments.hpp"
 
 namespace faultline::guide_test {
 namespace {

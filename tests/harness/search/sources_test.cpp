@@ -5,6 +5,8 @@
 #include <set>
 
 #include "harness/core/rng.hpp"
+#include "harness/plan/spellings.hpp"
+#include "harness/planning/request_checks.hpp"
 #include "harness/search/campaign/campaign_runner.hpp"
 #include "harness/search/campaign/plans/scenario_order.hpp"
 #include "harness/search/campaign/plans/setting_pairs.hpp"
@@ -106,11 +108,11 @@ constexpr const char* kSettings = R"("nodes": 3, "env": "virtual", "settings": {
 
 TEST(SweptSettings, AreTheDefaultsFirstWithAnySeedAndThenAllPairs) {
   const ScratchDirectory scratch;
-  PlanOptions options;
-  options.give("--target", write_folder(scratch / "kv", kSettings));
-  options.give("--seed", "7");
+  Request request;
+  give(request, "--target", {write_folder(scratch / "kv", kSettings)});
+  give(request, "--seed", {"7"});
   std::vector<SettingChoices> rows;
-  for (const TestPlan& plan : swept_scenarios("all", options).plans) {
+  for (const TestPlan& plan : swept_scenarios("all", request).plans) {
     if (plan.scenario_name == "crowd" || (!rows.empty() && rows.back() == plan.settings)) continue;
     rows.push_back(plan.settings);
   }
@@ -126,12 +128,12 @@ TEST(SweptSettings, AreTheDefaultsFirstWithAnySeedAndThenAllPairs) {
 
 TEST(SweptScenarios, OfASingleNodeTakeTurnsWithThoseOfTheClusterBeforeAnySettingChanges) {
   const ScratchDirectory scratch;
-  PlanOptions options;
-  options.give("--target",
-               write_folder(scratch / "kv", std::string(R"("min_nodes": 1, )") + kSettings));
+  Request request;
+  give(request, "--target",
+       {write_folder(scratch / "kv", std::string(R"("min_nodes": 1, )") + kSettings)});
   std::string sizes;  // This has the number of nodes of each scenario with the default settings.
   bool has_other_settings = false;
-  for (const TestPlan& plan : swept_scenarios("all", options).plans) {
+  for (const TestPlan& plan : swept_scenarios("all", request).plans) {
     const bool is_default = plan.scenario_name.find(" with ") == std::string::npos;
     EXPECT_FALSE(is_default && has_other_settings) << plan.scenario_name;
     has_other_settings |= !is_default;
@@ -139,6 +141,10 @@ TEST(SweptScenarios, OfASingleNodeTakeTurnsWithThoseOfTheClusterBeforeAnySetting
   }
   EXPECT_TRUE(has_other_settings);
   EXPECT_THAT(sizes, testing::MatchesRegex("31+3+1.*3.*"));
+}
+
+TEST(SweptScenarios, BeginWithOneThatKillsAllNodes) {
+  EXPECT_EQ(swept_scenarios("all", {}).plans.front().scenario_name, "first-start");
 }
 
 TestPlan plan_with(const std::string& name, const std::string& steps) {
@@ -167,11 +173,9 @@ TEST(ScenarioOrder, LetsACostlyScenarioDelayNoCheapOnesOfAnotherList) {
 
 TEST(CampaignRunner, TellsEachRunWhichFailuresNeedNoSecondRun) {
   const ScratchDirectory scratch;
-  PlanOptions options;
-  options.give("--bug", "stale-read");
-  const auto draw = [&options](std::uint64_t seed, const std::vector<std::string>& avoided) {
-    return options.plan(seed, avoided);
-  };
+  Request request;
+  give(request, "--bug", {"stale-read"});
+  const auto draw = std::bind_front(plan_of_seed, request);
   Campaign campaign;
   campaign.cells.push_back({.name = "raft", .options = "--bug stale-read"});
   campaign.seeds = *SeedSet::parse("1-8");

@@ -21,7 +21,8 @@ TrialOutcome play(const TestPlan& plan, std::uint32_t percent) {
   const bool loops = steps.front().verb == scenario::Verb::repeat;
   const StepList& turn = loops ? steps.front().steps : steps;
   const auto pause = std::ranges::find(turn, scenario::Verb("pause"), &scenario::Step::verb);
-  const bool is_exposed = std::ranges::count(pause, turn.end(), scenario::Verb::kill, &scenario::Step::verb) > 0;
+  const bool is_exposed =
+      std::ranges::count(pause, turn.end(), scenario::Verb::kill, &scenario::Step::verb) > 0;
   Rng rng(plan.seed);
   std::vector<Finding> findings;
   for (auto left = loops ? steps.front().get("times").integer() : 1; left > 0; --left) {
@@ -33,7 +34,8 @@ TrialOutcome play(const TestPlan& plan, std::uint32_t percent) {
 }
 
 Draft draft_of(const std::string& text) {
-  Draft draft = Draft::of({}, {"--nodes"}, require(scenario::read_scenario(text))).value();
+  Draft draft =
+      Draft::of({}, option_set(&TestPlan::nodes), require(scenario::read_scenario(text))).value();
   draft.turns = 1;
   return draft;
 }

@@ -11,6 +11,7 @@
 #include <stdexcept>
 
 #include "harness/core/point_table.hpp"
+#include "harness/plan/spellings.hpp"
 #include "harness/run/point_coverage.hpp"
 #include "harness/search/campaign/plans/swept_scenarios.hpp"
 #include "harness/search/sweep/cases.hpp"
@@ -279,11 +280,11 @@ TEST(PointCoverage, IsReadAsItWasWritten) {
 }
 
 TEST(SweptScenarios, EachOneOfTheApiHasItsOwnSeed) {
-  PlanOptions options;
-  options.give("--target", source_root() + "/targets/example-api");
-  options.give("--workload", "api");
+  Request request;
+  give(request, "--target", {source_root() + "/targets/example-api"});
+  give(request, "--workload", {"api"});
   std::set<std::uint64_t> seeds;
-  for (const TestPlan& plan : swept_scenarios("all", options).plans)
+  for (const TestPlan& plan : swept_scenarios("all", request).plans)
     EXPECT_TRUE(seeds.insert(plan.seed).second) << plan.scenario_name;
   EXPECT_GT(seeds.size(), 3);
 }

@@ -8,7 +8,7 @@
 #include "harness/core/tools/own_command.hpp"
 #include "harness/core/tools/time_text.hpp"
 #include "harness/core/tools/utf8.hpp"
-#include "harness/recordings/repeat_arguments.hpp"
+#include "harness/planning/repeat_arguments.hpp"
 #include "harness/recordings/stored_target.hpp"
 #include "harness/recordings/version.hpp"
 #include "harness/registry/registry.hpp"
@@ -58,7 +58,7 @@ std::string seconds(Duration duration) {
 void add_facts(const JudgedRun& judged, RunPage& page) {
   const TestPlan& plan = judged.plan;
   const std::string version = judged.results.value("target_version", std::string());
-  std::string options = unusual_options(plan);
+  std::string options = options_text(plan);
   page.caution = page.verdict == Verdict::invalid ? caution(plan) : "";
   if (options.empty()) options = "defaults";
   if (page.verdict == Verdict::invalid && page.caution.empty() && !changes_promise(plan, options)) {

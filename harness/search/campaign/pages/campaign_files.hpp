@@ -6,7 +6,6 @@
 
 #include "harness/search/records/campaign.hpp"
 
-
 namespace faultline {
 
 // A suite a cell, a case a run: so CI systems know each seed by its name from one build to the

@@ -1,4 +1,4 @@
-// Shows which values the seeds of a campaign have drawn (harness/plan/dimensions.hpp).
+// Shows which values the seeds of a campaign have drawn (harness/plan/draw.hpp).
 #pragma once
 
 #include <map>
@@ -6,7 +6,6 @@
 #include <vector>
 
 #include "harness/search/records/campaign.hpp"
-
 
 namespace faultline {
 

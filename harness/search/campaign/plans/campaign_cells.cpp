@@ -10,11 +10,13 @@
 #include "harness/core/errors.hpp"
 #include "harness/core/tools/stable_hash.hpp"
 #include "harness/failures/checked_known_bugs.hpp"
+#include "harness/plan/draw.hpp"
 #include "harness/plan/environment_traits.hpp"
-#include "harness/plan/fault_mix.hpp"
 #include "harness/plan/flag_values.hpp"
+#include "harness/plan/spellings.hpp"
 #include "harness/planning/assembly.hpp"
 #include "harness/planning/plan_defaults.hpp"
+#include "harness/planning/request_checks.hpp"
 #include "harness/recordings/scenario_tests.hpp"
 #include "harness/registry/registry.hpp"
 #include "harness/search/campaign/plans/swept_scenarios.hpp"
@@ -25,7 +27,6 @@ namespace {
 using Axis = MatrixOptions::Axis;
 
 constexpr std::string_view kNone = "none";
-constexpr const char* kScenarioFlag = "--scenario";
 constexpr std::size_t kMostCells = 10'000;
 
 std::vector<std::string> parse_mixes(const char* flag, const std::string& text) {
@@ -64,15 +65,15 @@ std::vector<Combination> combinations(const std::vector<Axis>& axes) {
   return all;
 }
 
-std::string name_of(const TestPlan& plan, const Fields& given) {
-  const std::string faults = draws_nemeses(plan, given) ? (plan.swarm ? "swarm" : "random")
+std::string name_of(const TestPlan& plan, const Request& request) {
+  const std::string faults = draws_nemeses(request, plan) ? (plan.swarm ? "swarm" : "random")
                              : plan.nemeses.empty()
                                  ? "none"
                                  : fmt::format("{}", fmt::join(plan.nemeses, ","));
-  const bool is_mixed = draws_workload(plan, given, given_target(plan.target));
+  const bool is_mixed = draws_workload(request, plan, given_target(plan.target));
   std::string name =
       fmt::format("{} {} {}", plan.target, is_mixed ? "mixed" : plan.workload_and_level(), faults);
-  if (given.contains(kScenarioFlag)) name += " " + plan.scenario_name;
+  if (request.kind() == RunKind::scenario) name += " " + plan.scenario_name;
   if (!plan.bugs.empty()) name += fmt::format(" {}", fmt::join(plan.bugs, ","));
   return name;
 }
@@ -83,11 +84,11 @@ struct Misfit {
   bool has_unknown_name = false;
 };
 
-Misfit misfit(const PlanOptions& options, std::uint64_t seed) {
+Misfit misfit(const Request& request, std::uint64_t seed) {
   try {
-    const TestPlan plan = options.plan(seed);
+    const TestPlan plan = plan_of_seed(request, seed);
     check_names(plan);
-    options.refuse_idle_options(plan);
+    refuse_idle_options(request, plan);
     if (const auto bugs = checked_known_bugs(plan.target); !bugs)
       return {bugs.error().message, true};
     const auto parts = assemble(plan);
@@ -102,11 +103,11 @@ Misfit misfit(const PlanOptions& options, std::uint64_t seed) {
 // Returns why the options of a cell do not fit together. What is drawn may fit with one seed and
 // not with another, so several seeds are tried; a cell that fits with none of them is taken not to
 // fit at all.
-Misfit misfit(const PlanOptions& options, const SeedSet& seeds) {
+Misfit misfit(const Request& request, const SeedSet& seeds) {
   constexpr std::size_t kEnough = 50;
   Misfit first;
   for (std::size_t i = 0; i < std::min(seeds.size(), kEnough); ++i) {
-    const Misfit found = misfit(options, seeds.at(i));
+    const Misfit found = misfit(request, seeds.at(i));
     if (found.why.empty()) return {};
     if (first.why.empty()) first = found;
   }
@@ -122,18 +123,18 @@ void refuse_common(const Cells& cells) {
   if (common) throw UsageError(why);
 }
 
-CampaignCell describe(const TestPlan& plan, const Fields& given) {
-  Fields fields = given;
-  fields.erase("--seed");
-  CampaignCell cell{name_of(plan, given), arguments(plan, fields)};
+CampaignCell describe(const TestPlan& plan, const Request& request) {
+  Request of_all_seeds = settled(request);
+  of_all_seeds.given &= ~option_set(&TestPlan::seed);
+  CampaignCell cell{name_of(plan, request), arguments(of_all_seeds)};
   const auto target = find_target(plan.target);
   if (target && !target->file.empty()) {
     cell.target_file = fmt::format("{:016x}", stable_hash(target->file));
   }
   // A campaign cannot be continued with other steps, either.
-  if (given.contains(kScenarioFlag))
+  if (request.kind() == RunKind::scenario)
     cell.target_file = fmt::format("{:016x}", stable_hash(cell.target_file + plan.scenario.text()));
-  if (varies_dimensions(plan, given)) {
+  if (varies_dimensions(request, plan)) {
     if (const Pool pool = pool_for(plan); pool.has_points)
       cell.faults = survived_faults(plan, pool);
     std::erase_if(cell.faults,
@@ -143,14 +144,14 @@ CampaignCell describe(const TestPlan& plan, const Fields& given) {
 }
 
 std::vector<std::string> scenarios_among(const std::vector<std::string>& names,
-                                         const PlanOptions& options) {
+                                         const Request& request) {
   std::vector<std::string> all;
   for (const std::string& name : names) {
     if (name != "all") {
       std::ranges::move(scenario_files(name), std::back_inserter(all));
       continue;
     }
-    for (const NamedTest& test : catalogue_tests(options)) {
+    for (const NamedTest& test : catalogue_tests(request)) {
       if (test.why_skipped.empty()) all.push_back(test.name);
     }
   }
@@ -160,12 +161,11 @@ std::vector<std::string> scenarios_among(const std::vector<std::string>& names,
 
 // The seeds play the scenario as it is. Where a campaign sweeps, it is also swept if it can be: one
 // with a strike of its own cannot.
-Cells::Cell cell_of_scenario(const std::string& name, const PlanOptions& typed,
-                             std::uint64_t seed) {
-  const PlanOptions options = open_scenario(name, typed).options;
-  const TestPlan plan = options.plan(seed);
+Cells::Cell cell_of_scenario(const std::string& name, const Request& typed, std::uint64_t seed) {
+  const Request request = open_scenario(name, typed).request;
+  const TestPlan plan = plan_of_seed(request, seed);
   require<UsageError>(checked_known_bugs(plan.target));
-  Cells::Cell cell{describe(plan, options.given()), options};
+  Cells::Cell cell{describe(plan, request), request};
   try {
     if (traits_of(plan.environment).emulates_kernel) cell.swept = swept_scenarios(name, typed);
   } catch (const UsageError& obstacle) {
@@ -177,7 +177,8 @@ Cells::Cell cell_of_scenario(const std::string& name, const PlanOptions& typed,
 // Returns the reason for which most scenarios are skipped.
 std::string usual_obstacle(const sweep::Scenarios& swept) {
   const auto reasons = std::views::values(swept.skipped);
-  return std::ranges::max(reasons, {}, [&](const auto& one) { return std::ranges::count(reasons, one); });
+  return std::ranges::max(reasons, {},
+                          [&](const auto& one) { return std::ranges::count(reasons, one); });
 }
 
 // Collects which values of an axis are in a cell, and why the others are not.
@@ -227,22 +228,22 @@ std::vector<Axis> MatrixOptions::axes() const {
   return axes;
 }
 
-Cells make_cells(const PlanOptions& options, const MatrixOptions& matrix, const SeedSet& seeds) {
+Cells make_cells(const Request& request, const MatrixOptions& matrix, const SeedSet& seeds) {
   const std::vector<Axis> axes = matrix.axes();
-  const Fields given = options.given();
+  const std::vector<std::string> given = flags_of(request, request.given);
   for (const Axis& axis : axes) {
-    if (!given.contains(axis.single)) continue;
+    if (std::ranges::count(given, axis.single) == 0) continue;
     throw UsageError(fmt::format("{}: it cannot be given with {}", axis.flag, axis.single));
   }
   Cells cells;
   Used used(axes);
   for (const Combination& combination : combinations(axes)) {
-    PlanOptions of_cell = options;
+    Request of_cell = request;
     std::vector<std::string> values;
     for (std::size_t i = 0; i < axes.size(); ++i) {
       const std::string& value = values.emplace_back(axes[i].values[combination[i]]);
       const bool without = axes[i].single == std::string_view("--bug") && value == kNone;
-      if (!without) of_cell.give(axes[i].single, value);
+      if (!without) give(of_cell, axes[i].single, {value});
     }
     Misfit found = matrix.scenarios.empty() ? misfit(of_cell, seeds) : Misfit();
     used.see(combination, found);
@@ -251,7 +252,7 @@ Cells make_cells(const PlanOptions& options, const MatrixOptions& matrix, const 
         cells.cells.push_back(cell_of_scenario(name, of_cell, seeds.at(0)));
     } else if (found.why.empty()) {
       cells.cells.push_back(
-          {describe(of_cell.plan(seeds.at(0)), of_cell.given()), std::move(of_cell)});
+          {describe(plan_of_seed(of_cell, seeds.at(0)), of_cell), std::move(of_cell)});
     } else {
       cells.left_out.push_back({fmt::format("{}", fmt::join(values, " ")), std::move(found.why)});
     }
@@ -261,17 +262,16 @@ Cells make_cells(const PlanOptions& options, const MatrixOptions& matrix, const 
   return cells;
 }
 
-Cells make_swept_cell(const PlanOptions& options, const std::string& scenario) {
-  sweep::Scenarios swept = swept_scenarios(scenario, options);
+Cells make_swept_cell(const Request& request, const std::string& scenario) {
+  sweep::Scenarios swept = swept_scenarios(scenario, request);
   if (swept.plans.empty())
     throw UsageError("the target can play no scenario: " + usual_obstacle(swept));
   const TestPlan& first = swept.plans.front();
   require<UsageError>(checked_known_bugs(first.target));
-  Fields given = options.given();
-  given.insert({"--target", "--env"});
-  CampaignCell cell = describe(first, given);
+  CampaignCell cell = describe(first, request.with(&TestPlan::target, first.target)
+                                          .with(&TestPlan::environment, first.environment));
   cell.name = std::filesystem::path(first.target).filename();
-  return {{{std::move(cell), options, std::move(swept)}}, {}};
+  return {{{std::move(cell), request, std::move(swept)}}, {}};
 }
 
 }  // namespace faultline

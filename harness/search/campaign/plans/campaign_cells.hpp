@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/planning/plan_options.hpp"
+#include "harness/plan/request.hpp"
 #include "harness/search/records/campaign.hpp"
 #include "harness/search/sources/seed_set.hpp"
 #include "harness/search/sweep/sweep.hpp"
@@ -34,7 +34,7 @@ struct MatrixOptions {
 struct Cells {
   struct Cell {
     CampaignCell description;
-    PlanOptions options;
+    Request request;
     std::optional<sweep::Scenarios> swept = {};  // It sweeps these, not the catalogue.
   };
   std::vector<Cell> cells;
@@ -45,9 +45,9 @@ struct Cells {
 // make a test that cannot be done, which is then that run's to say. Throws UsageError if a flag
 // names something that is in no combination that fits, or both an axis and its single flag are
 // given.
-Cells make_cells(const PlanOptions& options, const MatrixOptions& matrix, const SeedSet& seeds);
+Cells make_cells(const Request& request, const MatrixOptions& matrix, const SeedSet& seeds);
 
 // Returns the one cell of `sweep`. Throws UsageError.
-Cells make_swept_cell(const PlanOptions& options, const std::string& scenario);
+Cells make_swept_cell(const Request& request, const std::string& scenario);
 
 }  // namespace faultline

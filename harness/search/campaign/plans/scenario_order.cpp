@@ -12,8 +12,8 @@ namespace {
 // These steps make the nodes work, or wait for them. Most others take effect at once.
 bool is_slow(const scenario::Verb& verb) {
   using enum scenario::Verb::Known;
-  return verb.is_among({await, read, elect, stand, start, restart, stop, heal, hand_over, add_member,
-                        remove_member, demote, maintain, compare});
+  return verb.is_among({await, read, elect, stand, start, restart, stop, heal, hand_over,
+                        add_member, remove_member, demote, maintain, compare});
 }
 
 // Returns the cost for one node. `has_load` says whether clients work beside the steps.

@@ -12,10 +12,11 @@
 #include "harness/core/errors.hpp"
 #include "harness/core/tools/stable_hash.hpp"
 #include "harness/core/tools/utf8.hpp"
+#include "harness/plan/draw.hpp"
 #include "harness/plan/environment_traits.hpp"
-#include "harness/plan/options.hpp"
 #include "harness/planning/assembly.hpp"
 #include "harness/planning/plan_defaults.hpp"
+#include "harness/planning/request_checks.hpp"
 #include "harness/planning/scenario_plans.hpp"
 #include "harness/recordings/scenario_tests.hpp"
 #include "harness/recordings/test_files.hpp"
@@ -33,44 +34,34 @@ namespace {
 
 using scenario::Verb;
 
-PlanOptions with_default(PlanOptions options, const std::string& flag, const std::string& text) {
-  require<UsageError>(options.give_default(flag, text));
-  return options;
-}
-
-// Returns what the settings say about the setting of that choice, or an empty text.
-std::string choice_among(const std::vector<std::string>& settings, const std::string& choice) {
-  const std::string name = choice.substr(0, choice.find('=') + 1);
-  const auto found =
-      std::ranges::find_if(settings, [&name](const auto& one) { return one.starts_with(name); });
-  return found == settings.end() ? "" : *found;
-}
-
-// A scenario that waits for a snapshot keeps the settings that make one come. The first seed shows
-// which those are, since it draws none.
-PlanOptions with_row(const PlanOptions& options, const std::string& name, SettingChoices row) {
-  if (row.empty()) return options;
-  PlanOptions first = options;
-  first.give("--seed", std::to_string(TestPlan().seed));
-  const std::vector<std::string> needed = plan_of_options(name, first).settings;
+// A scenario that waits for a snapshot keeps the settings that make one come.
+Request with_row(const Request& request, const std::string& name, SettingChoices row) {
+  if (row.empty()) return request;
+  const std::vector<std::string> needed = plan_of_options(name, without_swarm(request)).settings;
   for (std::string& choice : row) {
     if (std::string its = choice_among(needed, choice); !its.empty()) choice = std::move(its);
   }
-  return with_default(options, "--set", fmt::format("{}", fmt::join(row, ",")));
+  return request.with_defaults(Request().with(&TestPlan::settings, row));
 }
 
-bool has_step(const TestPlan& plan, Verb::Known verb, std::string_view roles = {}) {
-  return std::ranges::any_of(all_steps(scenario::steps_of(plan)->steps), [&](const auto* step) {
-    return step->verb == verb && (roles.empty() || mentions(*step, roles));
-  });
+bool has_step(const TestPlan& plan, Verb::Known verb) {
+  return std::ranges::any_of(all_steps(scenario::steps_of(plan)->steps),
+                             [verb](const auto* step) { return step->verb == verb; });
 }
 
-TestPlan survey_of(const std::string& name, const PlanOptions& typed) {
-  return sweep::unrolled(open_scenario(name, with_default(typed, "--survey", "true")).test.plan);
+// The first start is swept with the first scenario, which must show what a kill has left.
+bool suits_first_start(const TestPlan& plan) {
+  const std::vector<scenario::Step>& steps = scenario::steps_of(plan)->steps;
+  return steps.size() > 1 && steps[1].verb == Verb::restart && mentions(steps[1], "all");
 }
 
-PlanOptions in_virtual_time(const PlanOptions& typed, TestPlan plan) {
-  if (!plan.is_in_virtual_time() && typed.is_typed("--env"))
+TestPlan survey_of(const std::string& name, const Request& typed) {
+  return sweep::unrolled(
+      open_scenario(name, without_swarm(typed).with(&TestPlan::survey, true)).test.plan);
+}
+
+Request in_virtual_time(const Request& typed, TestPlan plan) {
+  if (!plan.is_in_virtual_time() && typed.has(&TestPlan::environment))
     throw UsageError("--env: a sweep needs runs that repeat exactly, so take virtual or sim");
   if (!plan.is_in_virtual_time()) plan.environment = "virtual";
   check_names(plan);
@@ -80,13 +71,14 @@ PlanOptions in_virtual_time(const PlanOptions& typed, TestPlan plan) {
     require<UsageError>(assemble(plan));  // This mostly names the cause.
     throw UsageError("the nodes of this target have no points, so it cannot be swept");
   }
-  return with_default(typed, "--env", plan.environment);
+  return typed.with_default(&TestPlan::environment, plan.environment);
 }
 
 class SweptCatalogue {
  public:
-  explicit SweptCatalogue(const PlanOptions& typed)
-      : options_(in_virtual_time(typed, typed.plan())), usual_(options_.plan(TestPlan().seed)) {}
+  explicit SweptCatalogue(const Request& typed)
+      : request_(in_virtual_time(typed, plan_for(without_swarm(typed)))),
+        usual_(plan_for(without_swarm(request_))) {}
 
   // The cluster, the API and a single node each reach code that the others do not, so they take
   // turns. On a single node no peer can repair the damage. All three have the default settings
@@ -98,13 +90,14 @@ class SweptCatalogue {
     const TargetEntry target = require<UsageError>(find_target(usual_.target));
     const std::vector<SettingChoices> settings = open_settings();
     const std::vector<SettingChoices> rows = rows_with_all_pairs(settings);
-    std::vector<Family> families(2, family_of(options_, ""));
+    std::vector<Family> families(2, family_of(request_, ""));
     std::erase_if(families[0].members, std::mem_fn(&Member::is_of_api));
     std::erase_if(families[1].members, std::not_fn(&Member::is_of_api));
     const bool may_be_alone = target.min_nodes == 1 && usual_.nodes > 1 &&
-                              !options_.is_typed("--nodes") && !avoids(avoided_nodes(1));
+                              !request_.has(&TestPlan::nodes, &TestPlan::machines) &&
+                              !avoids(avoided_nodes(1));
     if (may_be_alone)
-      families.push_back(family_of(with_default(options_, "--nodes", "1"), " on one node"));
+      families.push_back(family_of(request_.with(&TestPlan::nodes, 1), " on one node"));
     std::vector<Plans> first;
     std::vector<Plans> later;
     first.reserve(families.size());
@@ -115,10 +108,10 @@ class SweptCatalogue {
     for (const SettingChoices& choices : settings) last.push_back(choices.back());
     const Family& smallest = families.back();
     for (std::size_t i = 1; i < std::min(target.workloads.size(), kMaxWorkloads); ++i) {
-      if (!draws_workload(usual_, options_.given(), target)) break;
+      if (!draws_workload(request_, usual_, target)) break;
       const std::string& workload = target.workloads[i];
       if (avoids(avoided_workload(workload))) continue;
-      later.push_back(plans_of(family_of(with_default(smallest.options, "--workload", workload),
+      later.push_back(plans_of(family_of(smallest.request.with(&TestPlan::workload, workload),
                                          smallest.suffix + " with " + workload, true),
                                last));
     }
@@ -136,7 +129,7 @@ class SweptCatalogue {
   };
   // These scenarios are played with the same options, the cheapest first.
   struct Family {
-    PlanOptions options;
+    Request request;
     std::string suffix;  // of their names
     std::vector<Member> members = {};
   };
@@ -154,41 +147,33 @@ class SweptCatalogue {
 
   // Returns the choices of each drawn setting that the user has neither given nor ruled out.
   std::vector<SettingChoices> open_settings() const {
-    if (!traits_of(usual_.environment).emulates_kernel) return {};
-    const std::vector<std::string> given = options_.with_given_settings(usual_).settings;
-    if (options_.is_typed("--set") && given.empty()) return {};
+    if (!traits_of(usual_.environment).emulates_kernel || request_.keeps_settings()) return {};
     std::vector<SettingChoices> all = pool_for(usual_).settings;
     for (SettingChoices& choices : all) {
       std::erase_if(choices, [&](const std::string& choice) {
-        return !choice_among(given, choice).empty() || avoids(choice);
+        return !choice_among(request_.values.settings, choice).empty() || avoids(choice);
       });
     }
     std::erase(all, SettingChoices());
     return all;
   }
 
-  Family family_of(const PlanOptions& options, const std::string& suffix,
+  Family family_of(const Request& request, const std::string& suffix,
                    bool needs_maintenance = false) {
-    std::multimap<double, NamedTest> by_cost;
-    for (NamedTest& test : catalogue_tests(options, true)) {
+    std::multimap<double, Member> by_cost;
+    for (NamedTest& test : catalogue_tests(request, true)) {
       const TestPlan& plan = test.test.plan;
       if (test.why_skipped.empty()) test.why_skipped = why_avoided(plan);
       if (!test.why_skipped.empty() && suffix.empty())
         result_.skipped[test.name] = test.why_skipped;
-      if (test.why_skipped.empty() && (!needs_maintenance || has_step(plan, Verb::maintain)))
-        by_cost.emplace(estimated_cost(plan), test);
+      if (!test.why_skipped.empty() || (needs_maintenance && !has_step(plan, Verb::maintain)))
+        continue;
+      const bool is_crowd = !test.is_of_api && plan.nemeses.front() == "none";
+      by_cost.emplace(suits_first_start(plan) ? 0 : estimated_cost(plan),
+                      Member{test.name, test.is_of_api, is_crowd});
     }
-    Family family{options, suffix};
-    bool has_first = false;
-    for (const auto& [cost, test] : by_cost) {
-      const TestPlan& plan = test.test.plan;
-      // The first start is swept with the first scenario, which must show what a kill has left.
-      const bool is_first =
-          !test.is_of_api && has_step(plan, Verb::restart, "all") && !std::exchange(has_first, true);
-      family.members.insert(is_first ? family.members.begin() : family.members.end(),
-                            {test.name, test.is_of_api,
-                             !test.is_of_api && plan.nemeses.front() == "none"});
-    }
+    Family family{request, suffix};
+    for (const auto& [cost, member] : by_cost) family.members.push_back(member);
     return family;
   }
 
@@ -196,7 +181,7 @@ class SweptCatalogue {
     Plans plans;
     for (const auto& [name, is_of_api, is_crowd] : family.members) {
       if (!is_crowd) {
-        plans.push_back(survey(name, with_row(family.options, name, row), family.suffix));
+        plans.push_back(survey(name, with_row(family.request, name, row), family.suffix));
       } else if (family.suffix.empty()) {
         add_crowds(name, plans);
       }
@@ -214,7 +199,7 @@ class SweptCatalogue {
     for (std::size_t i = 0; i < std::max(members.size(), rows.size()); ++i) {
       const std::string& name = members[i % members.size()].name;
       TestPlan again =
-          survey(name, with_row(family.options, name, rows[i % rows.size()]), family.suffix);
+          survey(name, with_row(family.request, name, rows[i % rows.size()]), family.suffix);
       const auto played = std::ranges::find(first, again.scenario_name, &TestPlan::scenario_name);
       if (again.settings == played->settings) continue;
       again.scenario_name += fmt::format(" with {}", fmt::join(again.settings, ","));
@@ -227,22 +212,22 @@ class SweptCatalogue {
   // race between transactions may need thousands of them, and settings choose how they are locked.
   // So with transactions, each further choice of a setting gets a crowd of its own.
   void add_crowds(const std::string& name, Plans& plans) {
-    const TestPlan usual = plans.emplace_back(survey(name, options_, ""));
+    const TestPlan usual = plans.emplace_back(survey(name, request_, ""));
     if (!is_of_transactions(usual_.workload) || !traits_of(usual_.environment).emulates_kernel)
       return;
     std::uint64_t seed = usual.seed;
     for (const std::vector<std::string>& choices : pool_for(usual_).settings) {
       for (const std::string& choice : std::span(choices).subspan(1)) {
         if (avoids(choice)) continue;
-        TestPlan plan = survey(name, with_default(options_, "--set", choice), " with " + choice);
+        TestPlan plan = survey(name, with_row(request_, name, {choice}), " with " + choice);
         plan.seed = ++seed;
         if (plan.settings != usual.settings) plans.push_back(std::move(plan));  // --set may fix it.
       }
     }
   }
 
-  TestPlan survey(const std::string& name, const PlanOptions& options, const std::string& suffix) {
-    TestPlan plan = survey_of(name, options);
+  TestPlan survey(const std::string& name, const Request& request, const std::string& suffix) {
+    TestPlan plan = survey_of(name, request);
     plan.scenario_name += suffix;
     plan.time_limit = 3 * plan.recovery_bound;  // --time-limit is meant for the random runs.
     if (!tests_api(plan)) return plan;
@@ -252,15 +237,15 @@ class SweptCatalogue {
     return plan;
   }
 
-  const PlanOptions options_;
+  const Request request_;
   const TestPlan usual_;
   sweep::Scenarios result_;
   std::uint64_t api_surveys_ = 0;
 };
 
-TestPlan survey_of_file(const std::string& name, const PlanOptions& typed) {
-  const PlanOptions options = in_virtual_time(typed, plan_of_options(name, typed));
-  const TestPlan plan = survey_of(name, options);
+TestPlan survey_of_file(const std::string& name, const Request& typed) {
+  const Request request = in_virtual_time(typed, plan_of_options(name, typed));
+  const TestPlan plan = survey_of(name, request);
   if (has_step(plan, Verb::strike) || has_step(plan, Verb::trap) || !plan.first_strike.empty())
     throw UsageError(printable(name) + ": a sweep adds the strike, so the scenario must have none");
   scenario::Scenario with_sequel = require<UsageError>(scenario::steps_of(plan));
@@ -270,14 +255,11 @@ TestPlan survey_of_file(const std::string& name, const PlanOptions& typed) {
   return sweep::with_recovery(plan);
 }
 
-bool is_swept_by_default(const PlanOptions& typed) {
-  const Fields given = typed.given();
-  for (const std::string& flag : flags_with(PlanOption::no_sweep)) {
-    if (given.contains(flag)) return false;
-  }
-  const TestPlan plan = typed.plan();
+bool is_swept_by_default(const Request& typed) {
+  if ((typed.given & options_with(PlanOption::no_sweep)).any()) return false;
+  const TestPlan plan = plan_for(without_swarm(typed));
   // A target's own test commands decide by themselves when they work.
-  return varies_dimensions(plan, given) && !has_stated_workload(plan) &&
+  return varies_dimensions(typed, plan) && !has_stated_workload(plan) &&
          pool_for(plan).has_points && std::ranges::count(plan.avoided, kPointNemesis) == 0;
 }
 
@@ -306,8 +288,8 @@ std::vector<sweep::Scenarios> swept_cells(const Cells& cells, std::uint64_t seed
   std::vector<sweep::Scenarios> all;
   for (const Cells::Cell& cell : cells.cells) {
     sweep::Scenarios& its = all.emplace_back(cell.swept.value_or(sweep::Scenarios()));
-    const PlanOptions options = with_default(cell.options, "--seed", std::to_string(seed));
-    if (!cell.swept && is_swept_by_default(options)) its = swept_scenarios("all", options);
+    const Request request = cell.request.with_default(&TestPlan::seed, seed);
+    if (!cell.swept && is_swept_by_default(request)) its = swept_scenarios("all", request);
     if (its.plans.empty() && its.skipped.empty()) its.skipped["all"] = "it has only random runs";
     for (TestPlan& plan : its.plans) plan.fail_fast &= !wants_all_failures;
   }
@@ -315,7 +297,7 @@ std::vector<sweep::Scenarios> swept_cells(const Cells& cells, std::uint64_t seed
   return all;
 }
 
-sweep::Scenarios swept_scenarios(const std::string& name, const PlanOptions& typed) {
+sweep::Scenarios swept_scenarios(const std::string& name, const Request& typed) {
   if (name == "all") return SweptCatalogue(typed).scenarios();
   sweep::Scenarios scenarios;
   for (const std::string& file : scenario_files(name))

@@ -15,7 +15,7 @@ std::vector<sweep::Scenarios> swept_cells(const Cells& cells, std::uint64_t seed
 
 // `name` is what --scenario takes. The environment is virtual time unless it is given, or the
 // target runs in the simulator. Throws UsageError.
-sweep::Scenarios swept_scenarios(const std::string& name, const PlanOptions& typed);
+sweep::Scenarios swept_scenarios(const std::string& name, const Request& typed);
 
 // Returns a text that differs if the runs of the sweeps do.
 std::string hash_of(const std::vector<sweep::Scenarios>& cells);

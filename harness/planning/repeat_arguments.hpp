@@ -8,11 +8,12 @@
 namespace faultline {
 
 // Returns the arguments of `faultline` that run this plan again: "test --bug stale-read --seed 7".
-// Options that equal the defaults of the plan's seed are left out.
+// They are its request and its seed. If those are not known or give another plan, all options are
+// named.
 std::string repeat_arguments(const TestPlan& plan);
 
-// Returns only those options that change what is tested, without target, environment, workload and
+// Returns the requested options, without target, environment, workload and
 // seed: "--bug stale-read". Empty if there are none.
-std::string unusual_options(const TestPlan& plan);
+std::string options_text(const TestPlan& plan);
 
 }  // namespace faultline
