@@ -130,6 +130,8 @@ Task<Reply> Connections::read_to_end(NodeId node, const Call& call, const Json& 
     if (!asked.insert(json_text(*next)).second) break;
     const Json current = *next;
     Reply page = co_await send(node, call, current, timeout);
+    // A page that was merely slow must not cut the listing short.
+    if (page.kind == Reply::Kind::silent) page = co_await send(node, call, current, timeout);
     if (page.kind != Reply::Kind::done) {
       // A feed may block at its end. Any other failure may mean that this was not a cursor.
       const bool is_end = page.kind == Reply::Kind::silent ||

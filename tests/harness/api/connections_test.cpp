@@ -225,6 +225,16 @@ TEST_F(ApiConnections, JoinsMapsAndGoesOnAfterEmptyPagesUntilAFeedBlocks) {
   EXPECT_EQ(read().body.dump(), R"({"notes":{"0":"text","3":"text"},"cursor_count":7})");
 }
 
+TEST_F(ApiConnections, APageThatTimesOutOnceIsNotTheEnd) {
+  describe(kWithPages);
+  int asked = 0;
+  service = [&asked](const Sent& sent) {
+    if (sent.arguments.empty()) return done({{"items", {1}}, {"cursor", "a"}});
+    return ++asked == 1 ? Reply{Reply::Kind::silent, "timeout"} : done({{"items", {2}}});
+  };
+  EXPECT_EQ(read().body.dump(), R"({"items":[1,2]})");
+}
+
 TEST_F(ApiConnections, ARedirectToTheLoginIsNoSuccessAndARefusedLoginShowsNoSecret) {
   describe(with_scheme(), R"({"login": "login"})");
   cluster_secrets().set("root", "root-secret");
