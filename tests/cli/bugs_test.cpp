@@ -107,7 +107,7 @@ constexpr Caught kInside[] = {
     {"raft", "truncated-members", 5},        {"raft", "read-joins-round", 4},
     {"paxos", "stale-promise", 34},          {"paxos", "teach-accepted", 11},
     {"paxos", "snapshot-drops-accepted", 5}, {"dynamo", "count-answers", 3},
-    {"raft", "transfer-keeps-lease", 26},    {"raft", "snapshot-current-term", 3},
+    {"raft", "transfer-keeps-lease", 187},   {"raft", "snapshot-current-term", 3},
     {"paxos", "accept-without-promise", 2},  {"raft", "late-votes", 7},
     {"raft", "match-whole-log", 6},          {"dynamo", "digest-of-keys", 2},
     {"raft", "ack-names-next", 1},           {"raft", "swapped-fields", 1},

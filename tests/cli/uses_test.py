@@ -64,7 +64,7 @@ class Etcd(Use):
 class Bug(Use):
     def setUp(self):
         super().setUp()
-        self.found = self.result_of("test --bug stale-read --seed 3", 1)
+        self.found = self.result_of("test --bug stale-read", 1)
 
     def test_shrink_and_replay(self):
         self.assert_evidence_holds(self.found)
