@@ -218,6 +218,22 @@ class Waiter {
   std::string reason_;
 };
 
+// Gives up the threads that were not joined, also if an exception such as bad_alloc passes.
+struct WorkingThreads {
+  Work& work;
+  std::vector<std::thread> all = {};
+
+  ~WorkingThreads() {
+    for (std::thread& thread : all) {
+      if (!thread.joinable()) continue;
+      work.enough.request_stop();
+      work.stop.request_stop();
+      thread.detach();
+      gave_up_threads = true;
+    }
+  }
+};
+
 }  // namespace
 
 std::vector<Judged> decide_all(const std::vector<std::shared_ptr<const ObjectHistory>>& objects,
@@ -225,12 +241,12 @@ std::vector<Judged> decide_all(const std::vector<std::shared_ptr<const ObjectHis
   const std::size_t cores = std::max(1U, std::thread::hardware_concurrency());
   const std::size_t count = std::clamp<std::size_t>(objects.size(), 1, cores);
   const auto work = std::make_shared<Work>(objects, model, limits, count);
-  std::vector<std::thread> threads;
+  WorkingThreads threads{*work};
   for (std::size_t i = 0; i < count; ++i) {
     try {
-      threads.emplace_back(take_turns, work);
+      threads.all.emplace_back(take_turns, work);
     } catch (const std::system_error&) {  // no more threads; one will do
-      if (threads.empty()) throw;
+      if (threads.all.empty()) throw;
       break;
     }
   }
@@ -245,14 +261,7 @@ std::vector<Judged> decide_all(const std::vector<std::shared_ptr<const ObjectHis
     all.back().skipped = all.back().decision.verdict == Verdict::unknown && work->why == kEnough;
   }
   lock.unlock();
-  for (std::thread& thread : threads) {
-    if (is_done) {
-      thread.join();
-    } else {
-      thread.detach();
-    }
-  }
-  if (!is_done) gave_up_threads = true;
+  if (is_done) std::ranges::for_each(threads.all, &std::thread::join);
   return all;
 }
 
