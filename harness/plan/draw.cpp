@@ -101,7 +101,8 @@ Names draw_faults(const Preset& preset, const Pool& pool, const TestPlan& plan) 
     names = TestPlan().nemeses;
     // One node cannot be partitioned.
     std::erase_if(names, [&pool](const std::string& name) {
-      return !pool.nemeses.empty() && !std::ranges::count(pool.nemeses, name, &Pool::Nemesis::name);
+      return !pool.nemeses.empty() &&
+             std::ranges::count(pool.nemeses, name, &Pool::Nemesis::name) == 0;
     });
   } else if (needs_messages && pool.has_messages && !has_name(names, kMessageNemesis)) {
     names.emplace_back(kMessageNemesis);

@@ -158,7 +158,7 @@ Result<void> fit_to_scenario(const Request& request, const TargetEntry& target, 
     // While TCP backs off, a heal would come later than the scenario says.
     fitted.resend_interval = kSecond / 5;
   }
-  plan = with_only(fitted, ~request.given, plan);
+  plan = with_only(plan, request.given, fitted);
   return {};
 }
 

@@ -115,8 +115,8 @@ coverage::SourceCoverage coverage_of_shards(const std::vector<std::string>& shar
 
 }  // namespace
 
-RunTally merge_shards(const MergeOptions& options, const CodeCoverage& code,
-                      const ResultFiles& files) {
+RunCounts merge_shards(const MergeOptions& options, const CodeCoverage& code,
+                       const ResultFiles& files) {
   const std::vector<std::string> shards = shards_among(options.directories);
   std::vector<ShardJournal> journals;
   journals.reserve(shards.size());

@@ -7,7 +7,7 @@
 
 #include "harness/cli/code_coverage.hpp"
 #include "harness/cli/result_files.hpp"
-#include "harness/search/engine/run_tally.hpp"
+#include "harness/search/campaign/campaign_summary.hpp"
 
 namespace faultline::cli {
 
@@ -22,7 +22,7 @@ struct MergeOptions {
 };
 
 // Throws UsageError or SystemError.
-RunTally merge_shards(const MergeOptions& options, const CodeCoverage& code,
-                      const ResultFiles& files);
+RunCounts merge_shards(const MergeOptions& options, const CodeCoverage& code,
+                       const ResultFiles& files);
 
 }  // namespace faultline::cli

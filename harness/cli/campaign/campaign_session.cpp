@@ -129,7 +129,7 @@ class CampaignSession {
     setup_.shared = &shared;
     setup_.directory = shared.directory_of(shard_.index);
     // All shards name the same --junit and --summary, so only the merge writes a verdict there.
-    const RunTally own = search(ResultFiles("", {}));
+    const RunCounts own = search(ResultFiles("", {}));
     if (has_seen_signal()) return kExitUnfinished;
     if (options_.only_surveys) return 0;
     // A shard that had no case to try is unknown by itself, but must not fail the job.
@@ -165,7 +165,7 @@ class CampaignSession {
     *time_ -= std::min(*time_, static_cast<Duration>(spent * static_cast<double>(kSecond)));
   }
 
-  RunTally search(const ResultFiles& files) {
+  RunCounts search(const ResultFiles& files) {
     runner_options_.results = setup_.directory.string();
     if (options_.guided) {
       setup_.guide = &guide_.emplace(
@@ -302,8 +302,8 @@ class CampaignSession {
     flush_output();
   }
 
-  RunTally conclude(const Campaign& campaign, CampaignRunner& runs, Runner& runner,
-                    const CampaignProgress& progress, const ResultFiles& files) {
+  RunCounts conclude(const Campaign& campaign, CampaignRunner& runs, Runner& runner,
+                     const CampaignProgress& progress, const ResultFiles& files) {
     const double spent = progress.seconds();
     const coverage::SourceCoverage code = stored_code();  // The runs of `shrink` do not count.
     if (has_failed_run_)

@@ -4,7 +4,7 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
-#include <ranges>
+#include <map>
 #include <utility>
 
 #include "harness/core/errors.hpp"
@@ -176,9 +176,9 @@ Cells::Cell cell_of_scenario(const std::string& name, const Request& typed, std:
 
 // Returns the reason for which most scenarios are skipped.
 std::string usual_obstacle(const sweep::Scenarios& swept) {
-  const auto reasons = std::views::values(swept.skipped);
-  return std::ranges::max(reasons, {},
-                          [&](const auto& one) { return std::ranges::count(reasons, one); });
+  std::map<std::string, int> counts;
+  for (const auto& [name, reason] : swept.skipped) ++counts[reason];
+  return std::ranges::max_element(counts, {}, [](const auto& one) { return one.second; })->first;
 }
 
 // Collects which values of an axis are in a cell, and why the others are not.
