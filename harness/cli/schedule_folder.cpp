@@ -329,7 +329,7 @@ class ScheduleFolder {
   const std::vector<NamedTest> skipped_;
   std::vector<ScheduleRuns> failures_;  // These are printed below the table of the catalogue.
   bool has_shown_violation_ = false;
-  RunTally tally_;  // It counts tests, but each run that has broken a requirement.
+  RunTally tally_;  // It counts whole tests, except that `broken` counts single runs.
   std::vector<std::pair<Verdict, std::string>> failed_;  // files
   std::vector<RunResult> runs_;
   RuleCoverage rules_;

@@ -64,8 +64,9 @@ Pool without_avoided(Pool pool, const TestPlan& plan) {
   return pool;
 }
 
-// Only walks play the last three kinds, and the simulator takes some short ones during a timed run.
-// A short run has none, since all its strikes might wait in vain.
+// Adds `point`, `message` and `hold` to the pool's kinds, since only walks can play them. In the
+// simulator, a timed run with `point` takes short walks. It must be long enough, or all its strikes
+// might wait in vain.
 std::vector<Pool::Nemesis> kinds_of_faults(const Pool& pool, const TestPlan& plan, bool has_walks) {
   const EnvironmentTraits traits = traits_of(plan.environment);
   const int share = has_walks ? 1 : 0;
@@ -82,7 +83,7 @@ std::vector<Pool::Nemesis> kinds_of_faults(const Pool& pool, const TestPlan& pla
 // chance. `lag` and `hold` need thousands of operations, so a cluster that takes walks has them
 // only in their turn.
 Names draw_faults(const Preset& preset, const Pool& pool, const TestPlan& plan) {
-  const bool has_walks = plan.is_walk() || preset.max_steady_rate > 0;
+  const bool has_walks = plan.is_walk() || preset.is_for_virtual_time();
   const auto percent_of = plan.is_walk() ? presets::virtual_time().percent : preset.percent;
   std::vector<Pool::Nemesis> kinds = kinds_of_faults(pool, plan, has_walks);
   std::erase_if(kinds, [&](const auto& one) { return !percent_of || percent_of(one) == 0; });
@@ -95,7 +96,7 @@ Names draw_faults(const Preset& preset, const Pool& pool, const TestPlan& plan) 
         (!is_costly && std::cmp_less(rng.below(100), percent_of(kind))))
       names.push_back(kind.name);
   }
-  // A walk waits for messages, whichever faults it has.
+  // With a protocol, a walk waits for messages, whichever faults it has.
   const bool needs_messages = has_walks ? pool.has_protocol : has_name(names, kPointNemesis);
   if (names.empty()) {
     names = TestPlan().nemeses;
@@ -164,7 +165,7 @@ void draw_clients(const Request& request, const Preset& preset, const Pool& pool
                         : stream_of(plan, "threads-per-key").pick(preset.clients_on_key);
   const int group = std::max(drawn, pool.min_threads_per_key);
   // A node that is cut off takes at most one operation from each of its clients.
-  const bool has_crowd = preset.max_steady_rate > 0 && plan.burst > 0 && !pool.needs_time &&
+  const bool has_crowd = preset.is_for_virtual_time() && plan.burst > 0 && !pool.needs_time &&
                          odds::kCrowdInBursts.hit(stream_of(plan, "concurrency"));
   if (!request.has(&TestPlan::concurrency))
     plan.concurrency = group * (has_crowd ? 8 : stream_of(plan, "groups").pick(preset.keys));
@@ -273,7 +274,7 @@ std::string draw_workload(const TestPlan& plan, Names workloads, bool has_api) {
   Names turns;
   for (std::size_t i = 0; i < workloads.size(); ++i)
     turns.insert(turns.end(), weights[i], workloads[i]);
-  // It reaches more code than all others, so it gets half of the runs.
+  // The workload `api` reaches more code than all others, so it gets half of the runs.
   if (has_api) turns.insert(turns.end(), std::max<std::size_t>(turns.size(), 1), kApiWorkload);
   return turns[take_turns(plan, kRootOfTwo, turns.size())];
 }

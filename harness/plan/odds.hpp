@@ -44,6 +44,8 @@ struct Preset {
   std::vector<int> clients_on_key = {};  // Without these, a key has a client of every node.
   std::vector<int> keys = {2};           // So many are in use at a time.
   int max_steady_rate = 0;  // Only virtual time has one, since each operation costs CPU time there.
+
+  bool is_for_virtual_time() const { return max_steady_rate > 0; }
 };
 
 namespace presets {

@@ -12,7 +12,7 @@ inline constexpr Duration kUsualCommandLimit = kSecond * 6 * 3600;
 
 TargetEntry command_target();
 
-// This seed of a command is a quiet machine.
+// With this seed, a command runs without any delays.
 inline constexpr std::uint64_t kQuietSeed = 1;
 
 // Returns the plan of that seed. Most seeds switch or hold threads,

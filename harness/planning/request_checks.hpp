@@ -21,7 +21,7 @@ TestPlan plan_of_seed(const Request& request, std::uint64_t seed,
 
 // Returns the request for the usual faults, load and settings, unless it asks for a swarm.
 Request without_swarm(const Request& request);
-// Somebody who runs real programs once and gives no seed should see those.
+// Returns without_swarm() if real programs run without a seed, so that a first test is plain.
 Request for_single_run(const Request& request);
 
 // Throws if an option can have no effect in the plan. The plan alone cannot show that, since an

@@ -27,7 +27,7 @@ struct RunTally {
     broken += meets_requirements ? 0 : 1;
   }
   std::size_t runs() const { return valid + invalid + unknown + known; }
-  // What a missing run would have shown is not known, and neither is anything without a run.
+  // Unless a run is invalid, the verdict is unknown if one is missing or if there is none.
   Verdict verdict() const {
     if (invalid > 0) return Verdict::invalid;
     return runs() == 0 || unknown > 0 || missing > 0 ? Verdict::unknown : Verdict::valid;

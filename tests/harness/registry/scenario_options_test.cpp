@@ -32,7 +32,7 @@ class ScenarioOptions : public testing::Test {
                    "mode": {"choices": ["a", "b"]}})");
 };
 
-// Commit 7bcb160f drew the same.
+// Stored scenario files rely on these values.
 TEST_F(ScenarioOptions, LeaveTheSettingsToTheSeedOfTheFileUnlessThatIsOne) {
   EXPECT_THAT(with_options("seed: 1021").settings, ElementsAre("batch=small"));
   EXPECT_THAT(with_options("seed: 1").settings, IsEmpty());

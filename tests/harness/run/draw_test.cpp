@@ -66,8 +66,7 @@ TEST(Swarm, WithoutItEverySeedHasTheSame) {
   EXPECT_EQ(local.threads_per_key, 3);
 }
 
-// No rule makes it so. But it is what a newcomer sees first, so a change of the odds should keep
-// it.
+// Seed 1 draws these faults by chance. Newcomers see that run first, so new odds should keep it.
 TEST(Swarm, TheFirstRunOfTheReadmeHasTheUsualFaults) {
   EXPECT_EQ(cli::plan_of("test").nemeses, TestPlan().nemeses);
 }
@@ -115,7 +114,7 @@ TEST(Swarm, ProcessesFitWhatIsGivenOfThem) {
 }
 
 TEST(Swarm, EachFieldIsDrawnByItself) {
-  // Of two fields, every pair of values is drawn that there is of each.
+  // The seeds draw every combination of a rate and a number of nodes.
   std::set<int> rates;
   std::set<int> nodes;
   std::set<std::pair<int, int>> pairs;

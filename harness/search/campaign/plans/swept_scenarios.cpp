@@ -49,7 +49,8 @@ bool has_step(const TestPlan& plan, Verb::Known verb) {
                              [verb](const auto* step) { return step->verb == verb; });
 }
 
-// The first start is swept with the first scenario, which must show what a kill has left.
+// The first start is swept with the first scenario, which must show what a kill has left. So it
+// restarts all nodes right after its first step.
 bool suits_first_start(const TestPlan& plan) {
   const std::vector<scenario::Step>& steps = scenario::steps_of(plan)->steps;
   return steps.size() > 1 && steps[1].verb == Verb::restart && mentions(steps[1], "all");
