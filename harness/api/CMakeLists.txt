@@ -24,6 +24,7 @@ faultline_library(faultline_api COLD SOURCES
   credentials.cpp
   draw/acceptance.cpp
   draw/allowed_values.cpp
+  draw/argument_names.cpp
   draw/arguments.cpp
   draw/call_mix.cpp
   draw/candidates.cpp

@@ -3,6 +3,7 @@
 #include <atomic>
 
 #include "harness/api/answer_check.hpp"
+#include "harness/api/draw/argument_names.hpp"
 #include "harness/api/draw/call_mix.hpp"
 #include "harness/core/api_driver.hpp"
 #include "harness/core/avoided.hpp"
@@ -62,13 +63,31 @@ class ApiWorkload final : public Workload {
   const CallMix mix_;
 };
 
+Result<std::shared_ptr<const TestedApi>> without_arguments(
+    std::shared_ptr<const TestedApi> api, const std::vector<std::string>& avoided) {
+  std::set<std::string> names;
+  for (const std::string& name : avoided) {
+    if (!name.starts_with(kAvoidedArgument)) continue;
+    if (!has_optional_argument(*api, *names.insert(name.substr(kAvoidedArgument.size())).first)) {
+      return Error{"--avoid " + printable(name) +
+                   ": no write has such an optional argument; expected a name such as put/ttl"};
+    }
+  }
+  if (names.empty()) return api;
+  const auto narrower = std::make_shared<TestedApi>(*api);
+  narrower->avoided_arguments = std::move(names);
+  return {narrower};
+}
+
 }  // namespace
 
 Result<std::unique_ptr<Workload>> make_api_workload(const std::shared_ptr<const TestedApi>& api,
                                                     Rng subset,
                                                     const std::vector<std::string>& avoided,
                                                     bool has_twin) {
-  CallMix mix(api, subset);
+  const auto narrower = without_arguments(api, avoided);
+  if (!narrower) return narrower.error();
+  CallMix mix(*narrower, subset);
   for (std::size_t i = 0; has_twin && i < api->calls.size(); ++i) {
     if (!api->calls[i].is_linearizable || api->calls[i].may_wait) mix.avoid(i);
   }

@@ -10,8 +10,8 @@
 namespace faultline::api {
 
 // `subset` draws the calls that this run has, and `avoided` has the names of --avoid. It is an
-// error if one of those names a write that the API lacks. A run with a twin avoids the calls that
-// are not linearizable, too.
+// error if one of those names a write or an argument that the API lacks. A run with a twin avoids
+// the calls that are not linearizable, too.
 Result<std::unique_ptr<Workload>> make_api_workload(const std::shared_ptr<const TestedApi>& api,
                                                     Rng subset,
                                                     const std::vector<std::string>& avoided,

@@ -53,6 +53,8 @@ struct TestedApi : Api {
   std::optional<Login> login;
   std::optional<FailureField> failure;
   std::vector<FixedArgument> fixed;
+  std::set<std::string>
+      avoided_arguments;  // These optional ones are not sent; see argument_name().
   std::map<std::string, Reply::Kind> statuses;  // These replace the usual meanings.
   NoiseRules noise;
   Duration settle = kSecond;  // Answers may change by themselves for so long after a write.

@@ -39,6 +39,7 @@ faultline_library(faultline_cli COLD SOURCES
   campaign/campaign_report.cpp
   campaign/campaign_screen.cpp
   campaign/campaign_session.cpp
+  campaign/campaign_setup.cpp
   campaign/campaign_shrinking.cpp
   campaign/machine_rights.cpp
   catalogue.cpp
@@ -47,6 +48,7 @@ faultline_library(faultline_cli COLD SOURCES
   commands/campaign_command.cpp
   commands/campaign_merge_command.cpp
   commands/check_command.cpp
+  commands/verify_command.cpp  # It stands here because of the note on `explain` below.
   commands/completion_command.cpp
   commands/convert_command.cpp
   commands/debug_command.cpp
@@ -70,7 +72,6 @@ faultline_library(faultline_cli COLD SOURCES
   commands/shrink_command.cpp
   commands/sweep_command.cpp
   commands/trial_command.cpp
-  commands/verify_command.cpp
   completion_words.cpp
   doctor_rows.cpp
   event_output.cpp

@@ -80,8 +80,8 @@ std::vector<Pool::Nemesis> kinds_of_faults(const Pool& pool, const TestPlan& pla
 }
 
 // The kinds take turns by the seed, so that a short search misses few. Each further kind has its
-// chance. `lag` and `hold` need thousands of operations, so a cluster that takes walks has them
-// only in their turn.
+// chance. `lag` needs thousands of operations, so a cluster that takes walks has it only in its
+// turn.
 Names draw_faults(const Preset& preset, const Pool& pool, const TestPlan& plan) {
   const bool has_walks = plan.is_walk() || preset.is_for_virtual_time();
   const auto percent_of = plan.is_walk() ? presets::virtual_time().percent : preset.percent;
@@ -89,11 +89,12 @@ Names draw_faults(const Preset& preset, const Pool& pool, const TestPlan& plan) 
   std::erase_if(kinds, [&](const auto& one) { return !percent_of || percent_of(one) == 0; });
   Names names;
   for (const Pool::Nemesis& kind : kinds) {
-    const bool is_costly =
-        has_walks && (kind.name == kLagNemesis || (kind.name == kHoldNemesis && plan.nodes > 1));
     Rng rng = stream_of(plan, "further faults").split(kind.name);
+    const bool is_further = kind.name == kHoldNemesis && plan.nodes > 1
+                                ? odds::kHoldsInCluster.hit(rng)
+                                : std::cmp_less(rng.below(100), percent_of(kind));
     if (&kind == &kinds[(plan.seed - 1) % kinds.size()] ||
-        (!is_costly && std::cmp_less(rng.below(100), percent_of(kind))))
+        (is_further && !(has_walks && kind.name == kLagNemesis)))
       names.push_back(kind.name);
   }
   // With a protocol, a walk waits for messages, whichever faults it has.

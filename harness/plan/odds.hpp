@@ -73,11 +73,13 @@ inline constexpr Odds kHeavyLoad{1, 8};
 inline constexpr Odds kHeavyLoadAlone{3, 8};
 inline constexpr Odds kCrowdInBursts{1, 2};
 inline constexpr Odds kNoLostWrites{1, 3};
+inline constexpr Odds kHoldsInCluster{1, 3};  // besides their turn
 
 // These are for walks.
 inline constexpr Odds kCrowd{1, 5};
+inline constexpr Odds kCrowdWithHolds{1, 2};
 inline constexpr Odds kFewClients{1, 2};
-inline constexpr Odds kTwin{1, 2};
+inline constexpr Odds kTwin{2, 3};
 inline constexpr Odds kIdleMinutes{1, 8};
 inline constexpr Odds kManyKeys{1, 8};
 

@@ -92,8 +92,8 @@ constexpr PlanOption kPlanOptions[] = {
     {"--avoid", "avoided", &TestPlan::avoided, optional | after_start | of_search | repeatable,
      experiments, "NAMES",
      "the seed does not draw these: a nemesis, SETTING=VALUE, lost-writes, point:FAULT, file:NAME, "
-     "workload:NAME, call:NAME or nodes:N; a search chooses them after frequent failures, unless "
-     "this is none",
+     "workload:NAME, call:NAME, argument:NAME or nodes:N; a search chooses them after frequent "
+     "failures, unless this is none",
      read_list},
     {"--nemesis", "nemeses", &TestPlan::nemeses, random_faults | varies, usual, "NAMES",
      "faults to inject, separated by commas, or none (default: random; with --no-swarm "
@@ -197,6 +197,11 @@ constexpr PlanOption kPlanOptions[] = {
     {"--prefer", "preferred", &TestPlan::preferred,
      optional | after_start | no_sweep | of_search | timed, experiments, "POINT:FAULT",
      "faults that the nemesis point tries first", read_preferred},
+    {"--syscall-limit", "syscall-limit", &TestPlan::syscall_limit,
+     optional | after_start | only_virtual | of_search, experiments, "N",
+     "end the faults of a random run once its programs have made N system calls (virtual only; "
+     "default: no limit; a campaign with --for or --cpu chooses one)",
+     read_whole<0, 1'000'000'000>},
     {"--fail-fast", "fail-fast", &TestPlan::fail_fast, after_start, promises, nullptr, nullptr,
      nullptr, "let a run go on after its first violation"},
     {"--all-lead", "all-lead", &TestPlan::all_lead, later | of_system | varies, promises, nullptr,

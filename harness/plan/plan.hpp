@@ -110,6 +110,8 @@ struct TestPlan {
   // The finding that a regression test was made for, and how often it came (failure_rate.hpp).
   std::string failed_with = {};
   std::string failed_in = {};
+  // Faults end once the programs have made so many system calls; see run/syscall_budget.hpp.
+  int syscall_limit = 0;
   // The request of the run had these options. None are known of a schedule, or of an older run.
   OptionSet requested = {};
 

@@ -23,10 +23,11 @@
 namespace faultline {
 namespace {
 
-std::vector<std::vector<std::string>> drawn_settings_of(const TargetEntry& target) {
+std::vector<std::vector<std::string>> drawn_settings_of(const TargetEntry& target,
+                                                        const TestPlan& plan) {
   std::vector<std::vector<std::string>> all;
   for (const Setting& setting : target.settings) {
-    if (!setting.drawn) continue;
+    if (!setting.drawn || (!setting.in_scenarios && plan.kind() == RunKind::scenario)) continue;
     std::vector<std::string>& choices = all.emplace_back();
     for (const std::string_view value : setting.values) {
       choices.push_back(fmt::format("{}={}", setting.name, value));
@@ -115,7 +116,7 @@ Pool pool_for(const TestPlan& plan) {
   pool.hands_over = members != nullptr && members->can(MembershipPower::Change::lead);
   // Its last comparisons pause and kill nodes, which their owners must have asked for.
   if (pool.has_api) pool.hands_over = is_ours;
-  pool.settings = drawn_settings_of(*target_entry);
+  pool.settings = drawn_settings_of(*target_entry, plan);
   return fitted_to(target_entry->survival.with(plan.settings), std::move(pool));
 }
 

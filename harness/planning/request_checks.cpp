@@ -61,7 +61,7 @@ bool is_avoidable(const std::string& name, const TargetEntry& target) {
   if (name.starts_with(kAvoidedWorkload)) {
     return std::ranges::count(target.workloads, name.substr(kAvoidedWorkload.size())) > 0;
   }
-  if (name.starts_with(kAvoidedCall)) return target.api != nullptr;  // Its workload checks it.
+  if (is_about_api(name)) return target.api != nullptr;  // Its workload checks the name.
   if (name.starts_with(kAvoidedNodes)) {
     return name != kAvoidedNodes &&
            name.find_first_not_of("0123456789", kAvoidedNodes.size()) == std::string::npos;
@@ -227,7 +227,7 @@ void check_names(const TestPlan& plan) {
       continue;
     refuse("--avoid", name,
            "a nemesis, a choice of a setting, lost-writes, file:NAME, workload:NAME, call:NAME, "
-           "nodes:N, or a fault such as point:eio");
+           "argument:NAME, nodes:N, or a fault such as point:eio");
   }
   check_bugs(plan, target);
 }

@@ -31,10 +31,13 @@ bool may_snapshot_often(const TargetEntry& target, const TestPlan& plan) {
          std::ranges::none_of(target.snapshot.settings, is_overridden);
 }
 
-// A held thread shows a race only if others have work, and a single node has few other bugs.
+// A held thread shows a race between requests only if there are several, and a single node has few
+// other bugs. Without a crowd, a held thread meets the other faults, elections and catching up.
 bool has_crowd(const TestPlan& plan) {
-  return plan.nodes == 1 || std::ranges::count(plan.nemeses, kHoldNemesis) > 0 ||
-         odds::kCrowd.hit(stream_of(plan, kWalkName).split("crowd"));
+  const bool has_holds = std::ranges::count(plan.nemeses, kHoldNemesis) > 0;
+  const Odds odds = has_holds ? odds::kCrowdWithHolds : odds::kCrowd;
+  return plan.nodes == 1 || (has_holds && plan.nemeses.size() <= 2) ||
+         odds.hit(stream_of(plan, kWalkName).split("crowd"));
 }
 
 bool may_destroy_data(const std::string& nemesis) {
@@ -62,7 +65,10 @@ WalkSetup setup_of_walk(const Request& request, const TargetEntry& target, const
     setup.abilities |= WalkSetup::snapshots;
   if (plan.is_in_virtual_time() && plan.power_failure != "none")
     setup.abilities |= WalkSetup::power;
-  if (!traits_of(plan.environment).emulates_kernel) return setup;
+  constexpr int kSyscallsOfLongWalk = 100'000;  // These two would use up a smaller limit alone.
+  if (!traits_of(plan.environment).emulates_kernel ||
+      (plan.syscall_limit > 0 && plan.syscall_limit < kSyscallsOfLongWalk))
+    return setup;
   setup.has_idle_minutes = odds::kIdleMinutes.hit(stream_of(plan, kWalkName).split("idle"));
   setup.has_many_keys = odds::kManyKeys.hit(stream_of(plan, kWalkName).split("many keys"));
   return setup;

@@ -254,7 +254,8 @@ Result<TargetEntry> parse_folder(const fs::path& path, const fs::path& full, std
                               about,
                               {choice.values.begin(), choice.values.end()},
                               choice.drawn,
-                              choice.range});
+                              choice.range,
+                              choice.in_scenarios});
   }
   TargetEntry entry = entry_of(read);
   entry.file = text.str();

@@ -6,12 +6,21 @@
 #include "harness/core/errors.hpp"
 #include "harness/core/hold.hpp"
 #include "harness/core/node_numbering.hpp"
+#include "harness/core/scenario_op.hpp"
+#include "harness/run/syscall_budget.hpp"
+#include "harness/scenario/language.hpp"
 #include "harness/scenario/player/player.hpp"
 #include "harness/scenario/scenario_reader.hpp"
 #include "harness/scenario/survey.hpp"
 
 namespace faultline::scenario {
 namespace {
+
+// A comparison of answers changes the leader, or restarts the nodes.
+bool disturbs(const Step& step) {
+  const VerbForm::Kind kind = verb_of(step).kind;
+  return kind == VerbForm::Kind::fault || kind == VerbForm::Kind::action || step.has("across");
+}
 
 // The sequel of a trap has a stage and a player of its own. The first stage is then no longer asked
 // for operations, so its steps end wherever they are.
@@ -39,7 +48,8 @@ class ScriptedRun final : public Director {
   // If the struck node ends again after its recovery, nothing starts it before the final phase. The
   // sequel would only wait for it.
   void see_death() override {
-    if (!is_in_sequel_ || is_over_ || setup_.parts.target->restarts_nodes()) return;
+    if (!is_in_sequel_ || trap_ == nullptr || is_over_ || setup_.parts.target->restarts_nodes())
+      return;
     is_over_ = std::ranges::count(sequel_player_.cast().harms(), struck_, &NodeHarm::node) == 0 &&
                !setup_.parts.environment->powers().launching->death(struck_).empty();
     if (!is_over_) return;
@@ -49,11 +59,13 @@ class ScriptedRun final : public Director {
 
  private:
   Next ask(const Context& context) {
+    has_sequel_ |= must_end_at_once();
     if (is_over_) return Next::finished();
     if (has_sequel_ && !is_in_sequel_) {
       if (!context.is_free(kNemesis)) return Next::wait(nullptr);
       is_in_sequel_ = true;
-      sequel_stage_.start(sequel_player_.play_sequel(*trap_, player_));
+      sequel_stage_.start(trap_ != nullptr ? sequel_player_.play_sequel(*trap_, player_)
+                                           : record_cut(sequel_stage_));
     }
     Next step = (is_in_sequel_ ? sequel_stage_ : stage_).next(context);
     // The strike may have spoiled the only write, and a run without a write has no verdict.
@@ -82,8 +94,14 @@ class ScriptedRun final : public Director {
     co_await player_.begin(scenario(), rng_for(setup_.plan, "scenario"));
     if (is_surveyed() && std::ranges::count(setup_.plan.nemeses, kHoldNemesis) > 0)
       surveyor_->include_places();
+    const SyscallBudget& budget = budget_.emplace(setup_.plan, *setup_.parts.environment);
     for (std::size_t i = 0; i < scenario().steps.size(); ++i) {
       const Step& step = scenario().steps[i];
+      if (budget.is_spent_by_faults() && may_leave_out(i)) {
+        co_await record_cut(stage_);
+        continue;
+      }
+      faults_ += disturbs(step) ? 1 : 0;
       if (step.verb == Verb::trap) trap_ = &step;
       if (is_surveyed()) surveyor_->begin_step(i + 1, stage_.now(), player_.cast());
       const bool has_happened = co_await player_.play_next(step);
@@ -98,6 +116,30 @@ class ScriptedRun final : public Director {
     co_await player_.await_clients();
     co_await player_.await_announcements();
     player_.note_unknown_kinds(scenario());
+  }
+
+  // A walk is as good as a shorter one. Other steps were asked for, so the verdict is unknown.
+  Task<> record_cut(Stage& stage) {
+    if (std::exchange(is_cut_, true)) co_return;
+    player_.note("the other steps are left out, since --syscall-limit is reached");
+    if (setup_.plan.is_walk()) co_return;
+    const Op missed =
+        invocation(kMissedStep, Value::List{"the last steps", "--syscall-limit was reached"});
+    co_await stage.inject(missed);
+  }
+
+  bool may_cut() { return trap_ == nullptr && scenario().is_lenient; }
+
+  // A twin checks only the calls before a comparison, so the last step of its walk is played.
+  bool may_leave_out(std::size_t position) {
+    return may_cut() && faults_ >= SyscallBudget::kMinFaults &&
+           (position + 1 < scenario().steps.size() || !has_twin(scenario()));
+  }
+
+  // A single step may cost more than all others, as when the nodes flood each other.
+  bool must_end_at_once() {
+    return !has_sequel_ && budget_ && budget_->is_spent_by_faults(2) && faults_ > 0 && may_cut() &&
+           !has_twin(scenario());
   }
 
   bool is_surveyed() const { return surveyor_ && setup_.plan.survey; }
@@ -122,13 +164,16 @@ class ScriptedRun final : public Director {
   Player player_{setup_, stage_, setup_.plan.time_limit, &load_};
   Player sequel_player_{setup_, sequel_stage_, setup_.plan.time_limit, &load_};
   std::optional<Surveyor> surveyor_;
+  std::optional<SyscallBudget> budget_;  // It counts from the first step on.
   const Step* trap_ = nullptr;
   const Step last_write_{Verb::trap, {}, {{Verb::heal}, {Verb::writes, {{"count", 1}}}}};
   bool is_in_strike_ = false;  // The next event is the completion of the trap's strike.
-  bool has_sequel_ = false;    // The trap has snapped, and has steps of its own.
+  bool has_sequel_ = false;    // The trap has snapped and has steps of its own, or the run is cut.
   bool is_in_sequel_ = false;
   bool is_over_ = false;
   NodeId struck_ = 0;
+  int faults_ = 0;       // So many steps that disturb the nodes have begun.
+  bool is_cut_ = false;  // The limit on system calls has ended the steps.
 };
 
 }  // namespace

@@ -13,6 +13,7 @@ faultline_library(faultline_search COLD SOURCES
   sources/seed_search.cpp
   sources/seed_set.cpp
   sources/series.cpp
+  sources/triggers.cpp
   LINK faultline_coverage faultline_session)
 
 faultline_library(faultline_searches COLD SOURCES
@@ -37,6 +38,7 @@ faultline_library(faultline_searches COLD SOURCES
   campaign/shared_folder.cpp
   campaign/shared_traits.cpp
   campaign/swept_runs.cpp
+  campaign/trigger_runs.cpp
   engine/shared_budget.cpp
   records/campaign.cpp
   records/fresh_seeds.cpp
@@ -59,6 +61,7 @@ faultline_library(faultline_searches COLD SOURCES
   shrink/shrink_search.cpp
   shrink/shrink_steps.cpp
   shrink/step_edits.cpp
+  shrink/trigger.cpp
   sources/command_seeds.cpp
   sources/corpus.cpp
   sources/guide.cpp
@@ -68,6 +71,8 @@ faultline_library(faultline_searches COLD SOURCES
   sweep/hold_cases.cpp
   sweep/omissions.cpp
   sweep/opening.cpp
+  sweep/scenario_cost.cpp
+  sweep/setbacks.cpp
   sweep/shares.cpp
   sweep/sweep.cpp
   sweep/swept_programs.cpp

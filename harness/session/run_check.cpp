@@ -1,5 +1,6 @@
 #include "harness/session/run_check.hpp"
 
+#include <algorithm>
 #include <filesystem>
 #include <system_error>
 
@@ -15,6 +16,8 @@
 #include "harness/session/halt.hpp"
 #include "harness/session/kept_data.hpp"
 #include "harness/session/twin_file.hpp"
+#include "harness/verdict/crashes/crash_check.hpp"
+#include "harness/verdict/kinds.hpp"
 #include "harness/verdict/notes/run_notes.hpp"
 
 namespace faultline {
@@ -65,6 +68,14 @@ Result<RunVerdict> check_run(const TestPlan& plan, const History& history, const
   RunVerdict verdict = decide(checked);
   if (notes == Notes::all) verdict.notes = notes_on(checked, verdict);
   return verdict;
+}
+
+bool has_crashed(const TestPlan& plan, const History& history, const RunDirectory& run) {
+  CheckedRun checked{.plan = plan, .history = history};
+  add_stored_run(run, checked);
+  std::vector<std::string> notes;
+  const Report report = check_crashes(checked, Excuses(checked), notes);
+  return std::ranges::count(report.findings, run_kind::kNodeCrashed, &Finding::kind) > 0;
 }
 
 }  // namespace faultline

@@ -16,4 +16,8 @@ enum class Notes { of_checks, all };
 Result<RunVerdict> check_run(const TestPlan& plan, const History& history, const RunDirectory* run,
                              const Watch& watch, Notes notes = Notes::of_checks);
 
+// Returns whether a node has crashed in a run that is still going on. A node that has merely exited
+// does not count, since a later event may excuse that.
+bool has_crashed(const TestPlan& plan, const History& history, const RunDirectory& run);
+
 }  // namespace faultline

@@ -86,7 +86,7 @@ Result<PointCoverage> carry_out(AssembledTest& test, const RunDirectory* run,
                                 const std::function<ScheduledTest()>& reread = nullptr) {
   const TestPlan& plan = test.plan;
   Parts& parts = test.parts;
-  std::optional<LookOut> look_out(std::in_place, plan, parts);
+  std::optional<LookOut> look_out(std::in_place, plan, parts, run);
   std::vector<Strike> strikes;
   RunHooks hooks;
   if (run != nullptr) use_kept_data(plan, *run, parts, hooks);
@@ -107,7 +107,7 @@ Result<PointCoverage> carry_out(AssembledTest& test, const RunDirectory* run,
     hooks.adopt = [&](bool is_start) {
       if (is_start) look_out.reset();  // It belongs to the workload.
       test.adopt(reread(), is_start);
-      if (is_start) look_out.emplace(plan, parts);
+      if (is_start) look_out.emplace(plan, parts, run);
       return test.schedule;
     };
   }

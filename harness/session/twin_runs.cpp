@@ -1,7 +1,9 @@
 #include "harness/session/twin_runs.hpp"
 
+#include <algorithm>
 #include <optional>
 
+#include "harness/api/compare/outcome.hpp"
 #include "harness/api/twin/failing_calls.hpp"
 #include "harness/api/twin/twin_check.hpp"
 #include "harness/core/errors.hpp"
@@ -34,6 +36,11 @@ ScheduledTest test_of_twin(TestPlan plan, const History& history, const api::Twi
   return {std::move(plan), std::move(schedule)};
 }
 
+bool has_anomaly(const Op& event) {
+  const std::optional<api::Outcome> outcome = api::Outcome::of(event);
+  return outcome && !outcome->anomalies.empty();
+}
+
 }  // namespace
 
 void consult_twin(const TestPlan& plan, const std::string& directory, const Recorder& record) {
@@ -60,6 +67,9 @@ void consult_twin(const TestPlan& plan, const std::string& directory, const Reco
     if (!interrupted()) store_tried_calls(tried, run);
   }
   if (!asks_for_twin(history)) return;
+  // If the nodes disagree, no order explains their answers, and it takes many twins to show that.
+  if (plan.fail_fast && plan.syscall_limit > 0 && std::ranges::any_of(history, has_anomaly))
+    return store_twin_outcome({.doubt = "the comparison of the answers has failed first"}, run);
   store_twin_outcome(check_with_twin(history, api::TwinSetup{*api, play, plan.serializable,
                                                              nodes_with_clients(plan, run)}),
                      run);

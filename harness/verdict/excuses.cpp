@@ -165,6 +165,17 @@ bool Excuses::was_removed(const std::string& node, Time from, Time to) const {
   return removed;
 }
 
+bool Excuses::may_be_removed_late(const std::string& node, Time at) const {
+  const auto removes_it = [&node](const FaultOp::MemberChange& change) {
+    return change.what == "remove" && node_name(change.node) == node;
+  };
+  return std::ranges::any_of(changes_, [&](const Op* change) {
+    return !change->error.empty() && change->time <= at &&
+           at <= change->time + run_.plan.recovery_bound &&
+           std::ranges::any_of(FaultOp::of(*change)->changes, removes_it);
+  });
+}
+
 bool Excuses::may_stay_down(const std::string& node) const {
   const auto is_listed = [this](std::string_view kind) {
     return std::ranges::count(run_.rules.may_stay_down_after, kind) > 0;

@@ -149,6 +149,10 @@ class HealthCheck {
     if (!node.death && has_allowed_loss_) {
       return Doubt{DoubtKind::too_little_tested, "; but it may be waiting for a node that is down"};
     }
+    if (node.death && node.death->mark.end()->is_success() &&
+        excuses_.may_be_removed_late(node.mark.node, node.first_death.value_or(*node.death).at)) {
+      return Doubt{DoubtKind::unhealed_fault, "; but its removal may have taken effect late"};
+    }
     // A busy machine makes a program late or makes it give up, but it causes no crash.
     const bool has_crashed = node.death && node.death->is_crash();
     std::string busy = has_crashed ? "" : Starvation(run_.history).excuse(node.mark.since, now);

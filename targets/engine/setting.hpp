@@ -23,6 +23,9 @@ struct Setting {
   bool drawn = false;
   // Any whole number from the first to the second may be given, too. `values` has some of them.
   std::optional<std::pair<std::int64_t, std::int64_t>> range = {};
+  // Without this, a scenario that does not name the setting has its default. So a drawn setting can
+  // be added without changing the stored tests.
+  bool in_scenarios = true;
 
   bool allows(std::string_view value) const;
 };

@@ -31,6 +31,8 @@ struct EtcdOptions {
   Duration heartbeat_interval = 100 * kMillisecond;  // etcd's own defaults
   Duration election_timeout = kSecond;
   std::optional<bool> pre_vote;  // nullopt: the default of the version
+  bool has_small_limits = false;  // on the batches of its database, and on old files
+  bool verifies = false;          // Members check their own state, and exit if it is wrong.
   Snapshots snapshots;
   Rng store_clients{1};  // draws how the clients of the object "store" differ
   // The past is thrown away all the time, and that is what the run is about.

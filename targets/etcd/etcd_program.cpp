@@ -105,6 +105,10 @@ std::vector<std::string> command_line(const LaunchingPower& launching, NodeId no
   std::vector<std::string> argv;
   if (start.joins) argv = without_earlier_data(data);
   for (std::string& word : without_settings()) argv.push_back(std::move(word));
+  // An image may lack `env`.
+  if (options.verifies &&
+      (options.versions.empty() || options.versions[start.version].image.empty()))
+    argv.insert(argv.end(), {"env", "ETCD_VERIFY=all"});
   const std::string path =
       options.versions.empty() ? program() : options.versions[start.version].program;
   argv.insert(
@@ -120,6 +124,8 @@ std::vector<std::string> command_line(const LaunchingPower& launching, NodeId no
        fmt::format("--election-timeout={}", options.election_timeout / kMillisecond),
        "--logger=zap", "--log-outputs=stderr"});
   if (options.pre_vote) argv.push_back(fmt::format("--pre-vote={}", *options.pre_vote));
+  if (options.has_small_limits)
+    argv.insert(argv.end(), {"--backend-batch-limit=5", "--max-snapshots=2", "--max-wals=2"});
   if (options.object == "watch" && options.history > 0) {
     argv.insert(argv.end(),
                 {"--auto-compaction-mode=periodic",

@@ -46,6 +46,16 @@ const std::array kSettings{
             "whether a node asks for pre-votes before an election; by default it does from 3.5 on",
             {"default", "on", "off"},
             true},
+    Setting{.name = "limits",
+            .doc = "the defaults; or commits of 5 changes, 2 old files, and elections after 0.5 s",
+            .values = {"usual", "small"},
+            .drawn = true,
+            .in_scenarios = false},
+    Setting{.name = "verify",
+            .doc = "whether members check their own state, as in etcd's tests; from 3.5 on",
+            .values = {"off", "on"},
+            .drawn = true,
+            .in_scenarios = false},
 };
 
 constexpr Duration kPollInterval = 20 * kMillisecond;
@@ -297,6 +307,10 @@ Result<void> apply_settings(std::span<const std::string> given, EtcdOptions& opt
     options.snapshots.catch_up = 5;
   }
   if (settings->text("pre-vote") != "default") options.pre_vote = settings->on("pre-vote");
+  options.has_small_limits = settings->text("limits") == "small";
+  // etcd refuses less than five heartbeats.
+  if (options.has_small_limits) options.election_timeout = 5 * options.heartbeat_interval;
+  options.verifies = settings->on("verify");
   return {};
 }
 

@@ -5,4 +5,5 @@ export JDK_JAVA_OPTIONS="-Xmx256m -Xmn64m -XX:+UseSerialGC -XX:TieredStopAtLevel
   -Dorg.slf4j.simpleLogger.log.org.apache.kafka.common.config=warn"
 [ -e data/meta.properties ] ||
   java kafka.tools.StorageTool format -t ZmF1bHRsaW5lLWNsdXN0ZQ -c server.properties || exit
-exec java kafka.Kafka server.properties "$@"
+# Kafka's own tests run with assertions.
+exec java -ea kafka.Kafka server.properties "$@"

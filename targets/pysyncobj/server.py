@@ -112,7 +112,7 @@ def await_outcome(start: Callable[..., None]) -> Answer:
 
 class Node:
     def __init__(self, name: str, address: str, peers: list[str], reads: str,
-                 snapshots: int) -> None:
+                 snapshots: int, batch: int) -> None:
         self.name, self.address, self.reads = name, address, reads
         self.log_size = 0
         self.objects = Objects()
@@ -124,6 +124,7 @@ class Node:
             commandsWaitLeader=False,  # refused when nobody leads, not kept for later
             connectionRetryTime=0.5, leaderFallbackTimeout=3,  # not 5 and 30 s
             logCompactionMinEntries=snapshots,
+            appendEntriesBatchSizeBytes=batch, logCompactionBatchSize=batch,
             dynamicMembershipChange=True, onStateChanged=self.log_state))
         self.raft.addOnTickCallback(self.log_snapshot)
 
@@ -210,11 +211,13 @@ def main() -> None:
     parser.add_argument("--port", type=int, required=True, help="for clients")
     parser.add_argument("--reads", choices=["log", "local"], default="log")
     parser.add_argument("--snapshots", type=int, default=5000, help="entries between two of them")
+    parser.add_argument("--batch", type=int, default=65536, help="bytes that are sent at a time")
     options = parser.parse_args()
     logging.basicConfig(level=logging.INFO, format="%(asctime)s %(message)s")
     peers = options.peers.split(",") if options.peers else []
     threading.excepthook = crash
-    Handler.node = Node(options.name, options.address, peers, options.reads, options.snapshots)
+    Handler.node = Node(options.name, options.address, peers, options.reads, options.snapshots,
+                        options.batch)
     host = options.address.split(":")[0]
     Server((host, options.port), Handler).serve_forever()
 

@@ -1,6 +1,6 @@
 #!/bin/sh
 # Runs a ZooKeeper server in the current directory.
-# usage: start.sh INDEX ADDRESS ADDRESSES rare|frequent
+# usage: start.sh INDEX ADDRESS ADDRESSES rare|frequent usual|small
 set -eu
 
 echo $(($1 + 1)) >myid
@@ -26,6 +26,9 @@ END
 fi
 changes=100000 kib=65536
 [ "${4:-}" != frequent ] || changes=60 kib=64
+limits=
+[ "${5:-usual}" = usual ] || limits="-Dzookeeper.maxBatchSize=2 -Dzookeeper.txnLogSizeLimitInKb=4
+  -Dzookeeper.commitProcessor.maxReadBatchSize=2 -Dzookeeper.globalOutstandingLimit=10"
 
 # Debian's jars name one another by their installed paths, so those of another version come first.
 jars=/usr/share/java/zookeeper.jar:/usr/share/java/slf4j-simple.jar
@@ -38,7 +41,10 @@ if [ -n "${FAULTLINE_VERSION_FOLDER:-}" ]; then
 fi
 # Nodes are restarted every few seconds, so a cheap start counts more than fast code.
 # By default, a node that has long been without a leader looks for one only once a minute.
-exec java -Xmx128m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=10 \
+# ZooKeeper's own tests run with its assertions.
+# shellcheck disable=SC2086 # $limits has several words.
+exec java -ea:org.apache.zookeeper... $limits \
+  -Xmx128m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=10 \
   -XX:-UsePerfData -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote \
   -Dzookeeper.snapCount=$changes -Dzookeeper.preAllocSize=$kib \
   -Dzookeeper.fastleader.maxNotificationInterval=2000 \

@@ -66,7 +66,7 @@ def read_progress(folder: Path, max_cpu: float) -> Progress:
     journal = folder / "campaign.jsonl"
     for line in journal.read_text().split("\n")[1:-1] if journal.exists() else []:
         run: Record = json.loads(line)
-        progress.cpu += run.get("cpu-seconds", 0)
+        progress.cpu += run.get("cpu-seconds", 0) + run.get("trigger-cpu-seconds", 0)
         if progress.cpu > max_cpu:
             progress.cpu = max_cpu
             break

@@ -33,6 +33,16 @@ until mkdir lock 2>&-; do echo "attempt $((n += 1)) to take the lock failed"; sl
 echo up
 while sleep 0.1; do echo serving; done
 """
+# A backup of targets/example-api forgets the titles of the tickets.
+DROPS_TITLES = """            for ticket in self.kept["data"].values():
+                ticket.pop("title", None)
+"""
+# It crashes two seconds after its first start.
+SHORT_LIVED = """
+echo up
+mkdir started 2>&- && sleep 2 && kill -SEGV $$
+exec sleep 999
+"""
 # It crashes in one of two functions, and prints nothing about that.
 TWO_CRASHES = r"""
 #include <stdio.h>
@@ -211,6 +221,59 @@ class Groups(Searches):
         self.assertNotIn("times: serving", said)
 
 
+class Budgets(Searches):
+    def setUp(self):
+        super().setUp()
+        self.need_virtual_time()
+
+    def events(self, arguments, code=0):
+        self.run_program(f"test --target ./kv --env virtual --seed 1 {arguments}", code)
+        return (self.here / "results/latest/history.jsonl").read_text().count("\n")
+
+    def test_a_limit_on_system_calls_cuts_random_runs_which_still_replay(self):
+        self.describe(start=["sh", "-c", "echo up; while sleep 0.1; do echo 1 >>log; done"])
+        for kind in ("--walk 60", "--time-limit 60 --rate 5"):
+            with self.subTest(kind):
+                whole = self.events(f"{kind} --nemesis kill")
+                cut = self.events(f"{kind} --nemesis kill --syscall-limit 500")
+                self.assertLess(cut, whole / 2)
+                self.assertIn("byte for byte", self.run_program("replay").stdout)
+                self.run_program("replay --from-schedule")
+
+    def test_a_scenario_that_is_cut_is_unknown(self):
+        self.describe(start=["sh", "-c", "echo up; while sleep 0.1; do echo 1 >>log; done"])
+        for steps in ("restart: n1, await: 2s, " * 30, "restart: n1, await: 60s, "):
+            self.write("long.yaml", f"lenient: true\nsteps: [writes: 1, {steps}writes: 1]")
+            test = "test long.yaml --target ./kv --env virtual"
+            self.run_program(test)
+            said = self.run_program(f"{test} --syscall-limit 500", 2).stdout
+            self.assertIn("--syscall-limit was reached", said)
+
+    def test_a_run_with_a_limit_ends_at_a_crash(self):
+        self.describe(start=["sh", "-c", SHORT_LIVED])
+        timed = "--time-limit 60 --rate 5 --nemesis none"
+        whole = self.events(timed, 1)
+        self.assertLess(self.events(f"{timed} --syscall-limit 1000000", 1), whole / 2)
+        self.assertIn("byte for byte", self.run_program("replay", 1).stdout)
+
+    def test_a_campaign_chooses_the_limit_unless_it_is_told_how_long_runs_are(self):
+        self.describe(survives=["kills"])
+        for folder, option, is_limited in (("a", "", True), ("b", "--walk 3", False)):
+            self.run_program(f"campaign --target ./kv --env virtual --no-sweep --cpu 10m "
+                             f"--seeds 1-2 --dir {folder} {option}")
+            for run in self.records(folder):
+                self.assertEqual("--syscall-limit 18000" in run["repeat"], is_limited)
+
+    def test_a_scenario_does_not_draw_a_setting_that_was_added_for_searches(self):
+        size = {"choices": ["usual", "small"], "drawn": True, "in_scenarios": False}
+        self.describe(settings={"size": size}, survives=["kills"])
+        self.write("one.yaml", "steps: [writes: 1]")
+        for test, is_drawn in (("one.yaml", False), ("--walk 1", True)):
+            self.run_program(f"test {test} --target ./kv --env virtual --seed 1")
+            plan = json.loads((self.here / "results/latest/test.json").read_text())
+            self.assertEqual(any("size=" in one for one in plan.get("settings", [])), is_drawn)
+
+
 class Steering(Searches):
     def test_a_frequent_failure_becomes_rare(self):
         self.need_virtual_time()
@@ -224,6 +287,28 @@ class Steering(Searches):
         self.assertEqual(ended.stdout.count("such as seed"), 1)
         steered = next(run for run in runs if "--avoid lost-writes" in run["repeat"])
         self.run_program(steered["repeat"])
+
+    def test_the_argument_that_triggers_a_failure_is_avoided_also_after_a_resumption(self):
+        self.need_virtual_time()
+        self.run_program("new-target tickets --like example-api")
+        service = self.here / "tickets/service.py"
+        backup = "            if self.rebuilds_index:"
+        service.write_text(service.read_text().replace(backup, DROPS_TITLES + backup))
+        command = ("campaign --target tickets --set index=rebuilt --env virtual --walk 1 --nemesis "
+                   "partition --keep-going --no-shrink --jobs 1 --dir c --seeds 1-8")
+        ended = self.run_program(command, 1)
+        [name] = set(re.findall(r"the call \w+Ticket triggers .* avoid (\S+)", ended.stderr)[:1])
+        self.assertRegex(name, r"^argument:\w+Ticket/title$")
+        self.assertRegex(ended.stdout, rf"avoided +.*{name} in \d")
+        journal = self.here / "c/campaign.jsonl"
+        lines = journal.read_text().splitlines(keepends=True)
+        journal.write_text("".join(lines[:-1]))
+        self.run_program(command, 1)
+        last = self.records("c")[-1]
+        self.assertIn(name, last["avoided"])
+        self.assertEqual(last["verdict"], "valid")
+        said = self.run_program("test --target tickets --env virtual --avoid argument:a/b", 254)
+        self.assertIn("no write has such an optional argument", said.stderr)
 
     def test_what_the_user_has_given_stays(self):
         options = "--bug stale-read --time-limit 10 --keep-going --seeds 1-30"

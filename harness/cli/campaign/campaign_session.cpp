@@ -9,6 +9,7 @@
 #include "harness/cli/campaign/campaign_merge.hpp"
 #include "harness/cli/campaign/campaign_report.hpp"
 #include "harness/cli/campaign/campaign_screen.hpp"
+#include "harness/cli/campaign/campaign_setup.hpp"
 #include "harness/cli/campaign/campaign_shrinking.hpp"
 #include "harness/cli/campaign/machine_rights.hpp"
 #include "harness/cli/plan_flags.hpp"
@@ -54,40 +55,6 @@ std::size_t default_jobs(const std::vector<TestPlan>& plans) {
   return std::max<std::size_t>(most, 1);
 }
 
-std::vector<TestPlan> plans_of(const Cells& cells, std::uint64_t seed) {
-  std::vector<TestPlan> plans;
-  for (const Cells::Cell& cell : cells.cells)
-    plans.push_back(cell.swept ? cell.swept->plans.front() : plan_of_seed(cell.request, seed));
-  return plans;
-}
-
-CampaignSetup setup_of(const CampaignOptions& options, const Cells& cells, std::uint64_t seed) {
-  CampaignSetup setup;
-  setup.directory = options.directory.value_or(fmt::format(
-      "{}/campaigns/{}", options.results, format_time(std::chrono::system_clock::now())));
-  // Without a limit of time, a seed always makes the same run, whatever the others have cost.
-  const bool may_mix =
-      options.request.has(&TestPlan::walk) ? options.guided : options.time || options.cpu;
-  for (const Cells::Cell& cell : cells.cells) {
-    setup.cells.emplace_back(std::bind_front(plan_of_seed, cell.request));
-    setup.timed_cells.emplace_back(
-        std::bind_front(plan_of_seed, cell.request.with(&TestPlan::walk, 0)));
-    setup.mixes_kinds |= may_mix && setup.cells.back()(seed, {}).is_walk();
-  }
-  if (!options.no_sweep) setup.swept = swept_cells(cells, seed, options.known_failures.has_value());
-  setup.search.runs_per_start = options.search.block_size();
-  setup.search.steers = (options.keep_going || options.known_failures) &&
-                        options.matrix.scenarios.empty() && may_steer(options.request);
-  setup.search.wants_all_failures = options.known_failures.has_value();
-  setup.keep_going = options.keep_going;
-  setup.keep_all = options.keep_all;
-  setup.plays_only_surveys = options.only_surveys;
-  if (options.run_limit)
-    setup.run_limit = parse_seconds("--run-limit", *options.run_limit, kSecond);
-  if (options.cpu) setup.cpu_limit = parse_seconds("--cpu", *options.cpu, kSecond);
-  return setup;
-}
-
 class CampaignSession {
  public:
   CampaignSession(const CampaignOptions& options, const Command& command)
@@ -107,6 +74,8 @@ class CampaignSession {
     runner_options_.run_limit = setup_.run_limit;
     runner_options_.installs_apart = time_ || setup_.cpu_limit || setup_.run_limit;
     setup_.plans = plans_;
+    setup_.jobs = std::max<std::size_t>(runner_options_.jobs, 1);
+    setup_.checkpoint_bytes = runner_options_.checkpoint_bytes;
     if (options.corpus && !options.guided) throw UsageError("--corpus: it needs --guided");
   }
 

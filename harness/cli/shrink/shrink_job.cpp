@@ -39,16 +39,6 @@ using SteadyClock = std::chrono::steady_clock;
       recorded.run.path().string()));
 }
 
-// Keeps the steps apart from the plan, so that the plan fits the run's schedule.
-FailedRun failed_run(RecordedRun recorded, History history, Report report, SameFailure failure) {
-  std::string steps = std::exchange(recorded.plan.scenario, {}).text();
-  recorded.plan.scenario_name.clear();
-  recorded.plan.failed_with.clear();
-  recorded.plan.failed_in.clear();
-  return {std::move(recorded), std::move(history), std::move(report), std::move(failure),
-          std::move(steps)};
-}
-
 // Throws UsageError if the run is not invalid.
 FailedRun open_failed(RecordedRun recorded, const std::string& finding, const ShrinkTime& time) {
   recorded.plan.requirements.clear();  // The few operations that remain could not meet them.

@@ -10,6 +10,14 @@
 #include "harness/environments/virtual/calls/calls.hpp"
 
 namespace faultline::virtual_time {
+namespace {
+
+const volatile KnownAnswers& known_answers() {
+  // NOLINTNEXTLINE(performance-no-int-to-ptr): every program of the world has it there.
+  return *reinterpret_cast<const volatile KnownAnswers*>(kKnownAddress);
+}
+
+}  // namespace
 
 Result<nlohmann::json> ask(const nlohmann::json& request, std::size_t max_answer) {
   static const bool kIsTraced = std::getenv(kUnfiltered) == nullptr || install_filter(false);
@@ -30,8 +38,11 @@ nlohmann::json require_answer(const nlohmann::json& request) {
 }
 
 std::uint64_t count_ended_processes() {
-  // NOLINTNEXTLINE(performance-no-int-to-ptr): every program of the world has it there.
-  return reinterpret_cast<const volatile KnownAnswers*>(kKnownAddress)->ended_processes;
+  return known_answers().ended_processes;
+}
+
+std::uint64_t count_stops() {
+  return known_answers().stops;
 }
 
 }  // namespace faultline::virtual_time

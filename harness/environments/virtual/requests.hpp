@@ -17,7 +17,9 @@ Result<nlohmann::json> ask(const nlohmann::json& request, std::size_t max_answer
 // Throws EnvironmentLost instead of returning an error.
 nlohmann::json require_answer(const nlohmann::json& request);
 
-// Returns how many processes of the world have ended. That costs no request.
+// These return how many processes of the world have ended, and how many system calls the supervisor
+// has answered. That costs no request.
 std::uint64_t count_ended_processes();
+std::uint64_t count_stops();
 
 }  // namespace faultline::virtual_time

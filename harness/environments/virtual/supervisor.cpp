@@ -293,7 +293,7 @@ void Supervisor::note_stop(const Thread& thread) {
   for (const std::uint64_t word : words) mix(word);
   mix(static_cast<std::uint64_t>(world.now()) ^ static_cast<std::uint64_t>(thread.tracee.tid())
                                                     << 48);
-  ++tally.stops;
+  loading.pages.answers().stops = ++tally.stops;
 }
 
 Process* Supervisor::find(pid_t number, const Process& asking) const {
@@ -319,7 +319,7 @@ void Supervisor::begin_anew(Process& controller) {
   files.numbers = {};
   loading.pages.answers().shortcuts.files = {};
   tally.fingerprint = 0;
-  tally.stops = 0;
+  loading.pages.answers().stops = tally.stops = 0;
   watchdog.note_idle();
   watchdog.start();
   controller.is_timeless = true;

@@ -241,6 +241,10 @@ void VirtualEnvironment::interrupt_threads(bool are_interrupted) {
   require_answer({{"do", "interrupt"}, {"on", are_interrupted}});
 }
 
+std::int64_t VirtualEnvironment::count_syscalls() const {
+  return static_cast<std::int64_t>(count_stops());
+}
+
 CheckpointPower::Crossing VirtualEnvironment::offer_checkpoint() {
   const json said = require_answer({{"do", "offer"}});
   return {said.at("other"), said.at("next")};

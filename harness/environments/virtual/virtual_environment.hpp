@@ -23,6 +23,7 @@
 #include "harness/core/environment.hpp"
 #include "harness/core/point_power.hpp"
 #include "harness/core/slow_disk_op.hpp"
+#include "harness/core/syscall_power.hpp"
 #include "harness/core/termination_power.hpp"
 #include "harness/core/thread_power.hpp"
 #include "harness/core/tools/real_clock.hpp"
@@ -50,6 +51,7 @@ class VirtualEnvironment final : public Environment,
                                  public DamagePower,
                                  public ThreadPower,
                                  public PointPower,
+                                 public SyscallPower,
                                  public RequestedHolds,
                                  public RequestedMessages,
                                  public RequestedCommand,
@@ -115,6 +117,7 @@ class VirtualEnvironment final : public Environment,
   std::set<NodeId> damaged_nodes() const override { return damaged_; }
   void interrupt_threads(bool are_interrupted) override;
 
+  std::int64_t count_syscalls() const override;
   Crossing offer_checkpoint() override;
   bool wake_at_next_count(const std::function<void()>& wake) override;
 

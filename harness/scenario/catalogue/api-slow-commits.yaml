@@ -10,7 +10,9 @@ steps:
           - name: {old: leader}
           - one-of:
               - packet: {fault: delay 250ms, from: followers, to: old}
-              - packet: {fault: delay 500ms, from: followers, to: old}
+              - steps:
+                  - packet: {fault: delay 500ms, from: followers, to: old}
+                  - repeat: {times: 4, steps: [writes: {count: 1, via: old, expect: any}]}
               - packet: {fault: delay 1000ms, from: followers, to: old}
           - writes: {count: 2, via: old, expect: any}
           - heal

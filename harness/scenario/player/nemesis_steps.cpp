@@ -5,6 +5,7 @@
 #include "harness/core/point.hpp"
 #include "harness/core/tools/fault_text.hpp"
 #include "harness/plan/environment_traits.hpp"
+#include "harness/run/syscall_budget.hpp"
 #include "harness/scenario/language.hpp"
 #include "harness/scenario/player/fault_steps.hpp"
 #include "harness/scenario/player/player.hpp"
@@ -82,6 +83,7 @@ Task<Op> Player::carry_out(const Step& step, Op op, NodeId member, Time deadline
   const bool insists = is_action && !is_lenient_ && step.get("expect", "ok") == Value("ok");
   const Duration election = election_time(traits_of(setup_.plan.environment).runs_programs, 0);
   const bool is_needless = step.verb == Verb::add_member && cast_.is_voter(member);
+  const SyscallBudget budget(setup_.plan, *setup_.parts.environment);
   for (Duration pause = 50 * kMillisecond;; pause = std::min(2 * pause, kSecond)) {
     Op done = co_await stage_.inject(op);
     if ((insists || must_fail) && step.verb == Verb::hand_over && waits_for_outcome(step)) {
@@ -91,7 +93,10 @@ Task<Op> Player::carry_out(const Step& step, Op op, NodeId member, Time deadline
         done.error = led.has_happened ? Symbol() : Symbol::of("it did not become the leader");
     }
     if (is_needless && !done.error.empty()) done.error = Symbol::of("it is a voter already");
-    if (done.error.empty() || !insists || is_needless || stage_.now() >= deadline) co_return done;
+    // The first attempts are soon made, and a node may just have started.
+    const bool gives_up =
+        stage_.now() >= deadline || (budget.is_spent() && pause >= 400 * kMillisecond);
+    if (done.error.empty() || !insists || is_needless || gives_up) co_return done;
     co_await stage_.sleep(pause);
   }
 }

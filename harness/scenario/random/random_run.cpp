@@ -11,6 +11,7 @@
 #include "harness/generators/generators.hpp"
 #include "harness/plan/environment_traits.hpp"
 #include "harness/run/own_ops/comparison.hpp"
+#include "harness/run/syscall_budget.hpp"
 #include "harness/scenario/player/player.hpp"
 #include "harness/scenario/random/idle_load.hpp"
 #include "harness/scenario/random/single_faults.hpp"
@@ -37,8 +38,13 @@ class RandomRun final : public Director {
     if ((has(kStrike) || plan_.sequences > 0) && traits_.runs_programs)
       ops = slower_while_failing(std::move(ops), is_comparing_);
     if (plan_.rate > 0) ops = bursts_.pace(std::move(ops));
-    return gen::time_limit(plan_.time_limit,
-                           gen::clients(std::move(ops), setup_.with_quiet_periods(faults())));
+    Gen all = gen::time_limit(plan_.time_limit,
+                              gen::clients(std::move(ops), setup_.with_quiet_periods(faults())));
+    if (plan_.syscall_limit == 0) return all;
+    const auto unless_spent = [this](const Gen& rest, const Context& context, const Op& event) {
+      return is_spent() ? nullptr : update(rest, context, event);
+    };
+    return gen::on_update(unless_spent, std::move(all));
   }
 
   void see(const Op& op) override {
@@ -72,6 +78,10 @@ class RandomRun final : public Director {
 
   bool has(Symbol f) const { return std::ranges::count(functions_, f) > 0; }
   bool is_healed() const { return parts_.nemesis->healing().empty(); }
+  // Heals are counted, too.
+  bool is_spent() const {
+    return budget_.is_spent_by_faults() && faults_ >= 2 * SyscallBudget::kMinFaults;
+  }
 
   // First the cluster is seen to work for a while.
   Gen faults() {
@@ -249,6 +259,7 @@ class RandomRun final : public Director {
   const EnvironmentTraits traits_ = traits_of(plan_.environment);
   const std::vector<Symbol> functions_ = parts_.functions();
   const Duration patience_ = std::min(plan_.recovery_bound, plan_.time_limit / 4);
+  const SyscallBudget budget_{plan_, *parts_.environment};
   Bursts bursts_{plan_};
   SingleFaults singles_{setup_, bursts_};
   Stage stage_{setup_, parts_.environment->clock()};

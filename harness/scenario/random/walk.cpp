@@ -62,13 +62,16 @@ class Walker {
     std::erase(untried, "none");
     if (meanings_of("hold").empty()) std::erase(untried, "hold");
     rng_.shuffle(untried);
+    // A search may cut a walk short, and only few walks have `lag`. The last one is used first.
+    std::stable_partition(untried.begin(), untried.end(),
+                          [](const auto& one) { return one != "lag"; });
     std::vector<std::string> nemeses;  // It has each one once for each of its rules.
     for (const std::string& name : untried) {
       if (!is_among(name, kLongFaults))
         nemeses.insert(nemeses.end(), std::max<std::size_t>(meanings_of(name).size(), 1), name);
     }
     if (!holds("clients")) untried.clear();  // A timed run has single faults, too.
-    const bool has_unfit_faults = !untried.empty() && meanings_of("EPISODES").size() == 1;
+    const bool has_unfit_faults = !untried.empty() && meanings_of("EPISODES").empty();
     if (holds("twin") && !has_unfit_faults) return walk_with_twin();
     add("<BEGIN>");
     if (setup_.has_many_keys) add("<BULK>");
@@ -106,8 +109,9 @@ class Walker {
     add("writes: 10..40;");
     std::vector<std::string> kinds = meanings_of("EPISODES");
     rng_.shuffle(kinds);
+    // A race needs two particular calls, so it takes many tries, and those are cheap.
     for (std::size_t round = 0; std::cmp_less(round, setup_.rounds); ++round)
-      add(kinds[round % kinds.size()]);
+      add(round % 2 == 0 || kinds.empty() ? "<RACES>" : kinds[round / 2 % kinds.size()]);
     add("compare: twin;");
     return scenario(fmt::format("A walk of {} rounds with a twin", setup_.rounds));
   }

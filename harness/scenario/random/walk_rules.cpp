@@ -147,7 +147,9 @@ constexpr WalkRule kWalkRules[] = {
 
     // With the workload `api`, every other round compares the answers. A node can come by its data
     // in three ways: from the leader's log, from the leader's snapshot, and from its own disk.
-    {"ANSWERS", "heal; writes: 10..40; <|<ABSENCE>> <|writes: 1..10;> compare: <ACROSS>;"},
+    {"ANSWERS", "heal; writes: 10..40; <|<ABSENCE>> <|writes: 1..10;> <COMPARE>"},
+    {"COMPARE", "compare: <ACROSS>;", "!hold"},
+    {"COMPARE", "nemesis: stop-holds; compare: <ACROSS>; nemesis: start-holds;", "hold"},
     {"ABSENCE", "<AWAY>: follower; writes: 10..40; <SNAPSHOT> heal;", "peers leader away"},
     {"ACROSS", "leaders", "peers leader"},
     {"ACROSS", "nodes", "!peers"},
@@ -156,7 +158,7 @@ constexpr WalkRule kWalkRules[] = {
 
     // A twin can put only a few concurrent or unanswered calls in order. So these rounds send
     // writes that race, that a node misses, that take long, or whose leader is lost, and then read.
-    {"EPISODES", "name: {a: any}; repeat: {times: 12, steps: [<RACE>, read: {via: a}]};"},
+    {"RACES", "name: {a: any}; repeat: {times: 24, steps: [<RACE>, read: {via: a}]};"},
     {"EPISODES",
      "name: {a: <NODE>}; <AWAY>: a; await: {leader: , within: <10e>}; <MISSED> <BACK> <SETTLE>",
      "peers leader away"},
@@ -169,6 +171,14 @@ constexpr WalkRule kWalkRules[] = {
      "writes: {count: <1|2>, via: any, wait: off}; await: 0ms..<0.01e>; restart: all;"
      "await: {ready: , within: <10e>}; writes: {count: 1}; compare: twin; read: {via: all};",
      "kill"},
+    // A new leader may not have applied the last writes yet. Slow links make that time longer.
+    {"EPISODES", "<TAKEOVER> <TAKEOVER> <TAKEOVER>", "peers leader away"},
+    {"TAKEOVER",
+     "name: {a: leader}; <DELAY> writes: {count: 3, via: a, expect: any}; <AWAY>: a;"
+     "await: {new-leader: , within: <10e>}; <FIRST> heal; <SETTLE>"},
+    {"FIRST", "read: {via: leader};"},
+    {"FIRST", "writes: {count: 2, via: leader, expect: any};"},
+    {"DELAY", "packet: {fault: delay <0.1e>, from: all};", "packet"},
     {"RACE", "writes: {<count: 2..3, via: a|count: 1, via: all>, expect: any}"},
     {"MISSED", "writes: {count: 8, via: leader, within: <10e>};"},
     {"BACK", "read: {via: a}; heal;"},

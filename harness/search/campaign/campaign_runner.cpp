@@ -13,8 +13,10 @@
 #include "harness/core/tools/own_command.hpp"
 #include "harness/failures/failure_signs.hpp"
 #include "harness/failures/run_failures.hpp"
+#include "harness/planning/assembly.hpp"
 #include "harness/recordings/scenario_file.hpp"
 #include "harness/search/campaign/campaign_points.hpp"
+#include "harness/search/campaign/trigger_runs.hpp"
 #include "harness/store/atomic_file.hpp"
 
 namespace faultline {
@@ -123,24 +125,32 @@ CampaignRunner::CampaignRunner(Campaign campaign, CampaignSetup setup)
 }
 
 // Scenarios get the largest share, since no two are alike, and the best cases are known only when
-// all have been played. Walks and timed runs find different bugs, so they split the random share.
+// all have been played. Their repeats add least. Walks and timed runs find different bugs, so they
+// split the random share.
 void CampaignRunner::add_sources() {
+  constexpr double kRandom = 1.4;
   budget_.add(scenarios_, 2);
-  if (setup_.plays_only_surveys) return;
-  const bool is_guided = setup_.guide != nullptr;
-  if (is_guided) budget_.add(timed_);
-  if (!is_guided || setup_.mixes_kinds) budget_.add(drawn_, setup_.mixes_kinds ? 0.5 : 1);
-  budget_.add(cases_);
-  if (!is_guided && setup_.mixes_kinds) budget_.add(timed_, 0.5);
+  if (!setup_.plays_only_surveys) {
+    const bool is_guided = setup_.guide != nullptr;
+    if (is_guided) budget_.add(timed_);
+    if (!is_guided || setup_.mixes_kinds) budget_.add(drawn_, setup_.mixes_kinds ? kRandom / 2 : 1);
+    budget_.add(cases_);
+    if (!is_guided && setup_.mixes_kinds) budget_.add(timed_, kRandom / 2);
+  }
+  budget_.add(second_round_, campaign_.timed ? 0.4 : 2);
 }
 
 const RunSource& CampaignRunner::source_of(const RunRecord& record) const {
-  if (record.swept) return record.swept->number > 0 ? cases_ : scenarios_;
+  if (record.swept && record.swept->number > 0) return cases_;
+  if (record.swept) return sweeps_.is_second_round(record.number) ? second_round_ : scenarios_;
   return record.first_reached || (setup_.mixes_kinds && !record.is_walk) ? timed_ : drawn_;
 }
 
 void CampaignRunner::count(const RunRecord& record) {
-  cpu_seconds_ += record.cpu_seconds;
+  cpu_seconds_ += record.cpu_seconds + record.trigger_cpu_seconds;
+  trigger_cpu_seconds_ += record.trigger_cpu_seconds;
+  if (record.verdict == Verdict::invalid) failing_cpu_seconds_ += record.cpu_seconds;
+  if (setup_.search.steers) show_to_triggers(record, seeds_.searches[record.cell].triggers());
   failed_ = failed_ || record.is_new_failure();
   for (const FailureSign& sign : signs_of(record.failures)) confirmed_signs_.insert(sign.key);
   for (const FailureSign& sign : signs_of(setup_.known.unknown_among(record.failures)))
@@ -209,15 +219,40 @@ bool CampaignRunner::is_over() const {
          (setup_.cpu_limit && cpu_seconds_ >= to_seconds(*setup_.cpu_limit));
 }
 
+std::optional<Trial> CampaignRunner::propose_sparing(bool spares_failures) {
+  sweeps_.spare_failures(spares_failures);
+  for (SeedSearch& search : seeds_.searches) search.spare_failures(spares_failures);
+  return budget_.propose();
+}
+
+// While failing runs have had more than their share, those that are likely to fail are put off.
 std::optional<Trial> CampaignRunner::propose() {
   while (auto record = sweeps_.adopt()) write_record(std::move(*record));
-  std::optional<Trial> trial = is_over() ? std::nullopt : budget_.propose();
+  if (is_over()) return std::nullopt;
+  constexpr double kMaxFailingShare = 0.1;
+  const bool spares = setup_.search.steers && campaign_.timed && !campaign_.is_only_sweep &&
+                      failing_cpu_seconds_ > kMaxFailingShare * cpu_seconds_;
+  std::optional<Trial> trial = propose_sparing(spares);
+  if (!trial && spares) trial = propose_sparing(false);
   if (!trial) return trial;
+  if (trial->test.plan.survey) fit_to_search(*trial);
   trial->keep = setup_.keep_all ? Trial::Keep::all : Trial::Keep::failures;
   trial->results = root_of(trial->id).string();
   trial->is_confirmed = true;
   trial->confirmed_signs = confirmed_signs_;
   return trial;
+}
+
+// All shards must have the same surveys, and `sweep` promises to leave nothing out.
+void CampaignRunner::fit_to_search(Trial& survey) {
+  TestPlan& plan = survey.test.plan;
+  if (campaign_.shard.count > 1 || campaign_.is_only_sweep) return;
+  // A lenient scenario ends at the limit, as a walk does, although it needs all of its steps.
+  constexpr int kFactorOfLenient = 4;
+  if (setup_.syscall_limit > 0)
+    plan.syscall_limit = setup_.syscall_limit * (plays_walk(plan) ? kFactorOfLenient : 1);
+  if (setup_.search.steers && tests_api(plan))
+    plan.avoided = seeds_.searches[campaign_.run(survey.id).cell].triggers().avoided();
 }
 
 bool CampaignRunner::see(FinishedTrial finished) {
@@ -240,6 +275,15 @@ std::string CampaignRunner::store_scenario(const TestPlan& plan, const RunRecord
   fs::create_directories(file.parent_path(), ignored);
   std::ofstream(file) << scenario_text(plan);
   return repeat_of_scenario(file);
+}
+
+// The search for a trigger costs about four times as much as its run, and the other jobs wait for
+// it. Triggers get a tenth of the time, and more at first.
+bool CampaignRunner::may_seek_trigger(const RunRecord& record) const {
+  constexpr double kFirstSeconds = 60;
+  const double seconds = cpu_seconds_ / static_cast<double>(setup_.jobs);
+  return setup_.search.steers && !campaign_.is_only_sweep && !is_over() &&
+         trigger_cpu_seconds_ + 4 * record.cpu_seconds < kFirstSeconds + seconds / 10;
 }
 
 void CampaignRunner::keep(const FinishedTrial& finished, RunRecord record) {
@@ -270,6 +314,14 @@ void CampaignRunner::keep(const FinishedTrial& finished, RunRecord record) {
     record.reason = fmt::format("not done within the --run-limit of {} s{}{}",
                                 seconds_text(setup_.run_limit.value_or(0)),
                                 record.reason.empty() ? "" : ": ", record.reason);
+  }
+  if (may_seek_trigger(record)) {
+    constexpr std::uint64_t kMaxCheckpointBytes = 1 << 30;  // The campaign's own are still there.
+    add_trigger(outcome, seeds_.searches[record.cell].triggers(),
+                {.jobs = 1,
+                 .checkpoint_bytes = std::min(setup_.checkpoint_bytes, kMaxCheckpointBytes),
+                 .run_limit = setup_.run_limit},
+                record);
   }
   write_record(std::move(record));
   sweeps_.publish(records_.back());

@@ -53,6 +53,9 @@ struct CampaignSetup {
   // Without it, only a guide uses them, for all seeds.
   std::vector<SeedSearch::Draw> timed_cells = {};
   bool mixes_kinds = false;
+  std::size_t jobs = 1;                // So many runs are made at a time.
+  std::uint64_t checkpoint_bytes = 0;  // for the runs that look for a trigger
+  int syscall_limit = 0;               // A scenario gives up an action after so many.
   // Returns true if the rest of the budget is needed to shrink so many kinds of failures.
   std::function<bool(double cpu_seconds, std::size_t kinds)> must_shrink = [](double, std::size_t) {
     return false;
@@ -88,9 +91,12 @@ class CampaignRunner final : private RunSource {
   bool see(FinishedTrial finished) override;
   bool awaits_others() const override { return !is_over() && budget_.awaits_others(); }
 
+  std::optional<Trial> propose_sparing(bool spares_failures);
   void add_sources();
   void read_journal();
   void remove_unfinished() const;
+  void fit_to_search(Trial& survey);
+  bool may_seek_trigger(const RunRecord& record) const;
   void keep(const FinishedTrial& finished, RunRecord record);
   std::string store_scenario(const TestPlan& plan, const RunRecord& record) const;
   void write_record(RunRecord record);
@@ -110,7 +116,9 @@ class CampaignRunner final : private RunSource {
   std::set<std::string> confirmed_signs_;  // One bug may fail hundreds of runs.
   std::set<std::string> new_signs_;        // those that are not known failures
   bool failed_ = false;                    // a run was invalid
-  double cpu_seconds_ = 0;                 // of all records
+  double cpu_seconds_ = 0;                 // of all records, with the search for triggers
+  double failing_cpu_seconds_ = 0;         // of the invalid ones
+  double trigger_cpu_seconds_ = 0;
   Runner* runner_ = nullptr;
   std::function<void(const RunRecord&)> done_;
 
@@ -118,6 +126,7 @@ class CampaignRunner final : private RunSource {
   const bool has_seeds_ = !campaign_.is_only_sweep && !setup_.plays_only_surveys;
   SweptRuns scenarios_{campaign_, sweeps_, SweptRuns::Part::scenarios, has_seeds_, keep_};
   SweptRuns cases_{campaign_, sweeps_, SweptRuns::Part::cases, has_seeds_, keep_};
+  SweptRuns second_round_{campaign_, sweeps_, SweptRuns::Part::second_round, has_seeds_, keep_};
   DrawnRuns drawn_{seeds_, keep_};
   DrawnRuns timed_{seeds_, keep_, setup_.timed_cells, setup_.guide};
   // Without a limit of time, the budget is a number of runs.

@@ -17,6 +17,7 @@ namespace faultline {
 namespace {
 
 constexpr const char* kScopesFile = "sweep.json";
+constexpr const char* kDoubtOfMissedStep = "steps: incomplete";  // the check, and the kind
 
 std::filesystem::path surveys_of(const std::filesystem::path& directory, std::size_t cell) {
   return directory / "surveys" / std::to_string(cell + 1);
@@ -27,7 +28,9 @@ std::filesystem::path surveys_of(const std::filesystem::path& directory, std::si
 CampaignSweeps::CampaignSweeps(Campaign& campaign, const std::vector<sweep::Scenarios>& cells,
                                std::filesystem::path directory, const SharedFolder* shared)
     : campaign_(campaign), directory_(std::move(directory)), shared_(shared) {
-  for (const sweep::Scenarios& scenarios : cells) {
+  for (sweep::Scenarios scenarios : cells) {
+    // Without a budget every scenario gets its turn, so cases that come early gain little.
+    if (!campaign.timed || campaign.is_only_sweep) scenarios.repeats = 0;
     const auto folder = surveys_of(directory_, sweeps_.size());
     campaign.scopes.push_back(sweeps_.emplace_back(scenarios, folder, campaign.shard).scope());
   }
@@ -37,14 +40,24 @@ std::size_t CampaignSweeps::number_of(std::size_t cell, std::size_t position) co
   return kFirstSweptRun + position * sweeps_.size() + cell;
 }
 
-std::optional<Trial> CampaignSweeps::propose(bool wants_case) {
+void CampaignSweeps::spare_failures(bool spares) {
+  for (sweep::Sweep& one : sweeps_) one.spare_failures(spares);
+}
+
+std::optional<Trial> CampaignSweeps::propose(SweptPart part) {
   for (std::size_t tries = 0; tries < sweeps_.size(); ++tries) {
-    const std::size_t cell = turns_.at(wants_case ? 1 : 0)++ % sweeps_.size();
+    const std::size_t cell = turns_.at(static_cast<std::size_t>(part))++ % sweeps_.size();
+    sweep::Sweep& its = sweeps_[cell];
+    bool has_first_round = false;  // The second round waits until all of the first have begun.
     const auto may_play = [&](std::size_t position) {
-      return shared_ == nullptr || shared_->claim(number_of(cell, position));
+      has_first_round |= !its.is_second_round(position) && shared_ == nullptr;
+      const bool is_of_part = its.is_second_round(position)
+                                  ? part == SweptPart::second_round && !has_first_round
+                                  : part == SweptPart::scenarios;
+      return is_of_part && (shared_ == nullptr || shared_->claim(number_of(cell, position)));
     };
     std::optional<Trial> trial =
-        wants_case ? sweeps_[cell].propose_case() : sweeps_[cell].propose_survey(may_play);
+        part == SweptPart::cases ? its.propose_case() : its.propose_survey(may_play);
     if (!trial) continue;
     trial->id = number_of(cell, trial->id);
     runs_.insert(trial->id);
@@ -62,8 +75,11 @@ void CampaignSweeps::note(const RunRecord& record) {
   if (!record.swept) return;
   if (!record.is_adopted) runs_.insert(record.number);
   sweep::Sweep& its = sweeps_[record.cell];
-  its.note(campaign_.run(record.number).position, record.passes_as_survey(),
-           record.coverage.situations);
+  const std::size_t position = campaign_.run(record.number).position;
+  if (!record.avoided.empty()) its.note_avoided(position, record.avoided);
+  if (record.verdict == Verdict::unknown && record.failures.doubt == kDoubtOfMissedStep)
+    its.note_unplayable(position);
+  its.note(position, record.passes_as_survey(), record.coverage.situations);
   if (campaign_.scopes[record.cell].hash == its.scope().hash) return;
   campaign_.scopes[record.cell] = its.scope();
   is_saved_ = false;
@@ -83,7 +99,7 @@ std::optional<RunRecord> CampaignSweeps::adopt() const {
       if (!record) continue;
       sweeps_[cell].import_survey(position, shared_->folder_of(record->number));
       record->is_adopted = true;
-      record->seconds = record->cpu_seconds = 0;
+      record->seconds = record->cpu_seconds = record->trigger_cpu_seconds = 0;
       record->kept.clear();
       return record;
     }
@@ -98,6 +114,11 @@ bool CampaignSweeps::has_open_surveys() const {
 std::string CampaignSweeps::name_of(std::size_t number) const {
   const CampaignRun run = campaign_.run(number);
   return sweeps_.at(run.cell).name_of(run.position);
+}
+
+bool CampaignSweeps::is_second_round(std::size_t number) const {
+  const CampaignRun run = campaign_.run(number);
+  return sweeps_.at(run.cell).is_second_round(run.position);
 }
 
 void CampaignSweeps::save() {

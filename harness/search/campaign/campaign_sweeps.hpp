@@ -14,6 +14,9 @@
 
 namespace faultline {
 
+// The scenarios of the second round are repeats; see Sweep::is_second_round().
+enum class SweptPart : std::uint8_t { scenarios, cases, second_round };
+
 class CampaignSweeps {
  public:
   // It keeps the scopes of the campaign up to date, which must outlive it. `cells` is empty if the
@@ -21,11 +24,13 @@ class CampaignSweeps {
   CampaignSweeps(Campaign& campaign, const std::vector<sweep::Scenarios>& cells,
                  std::filesystem::path directory, const SharedFolder* shared = nullptr);
 
-  // These four work as those of Sweep do, but the id of a trial is the number of its run.
-  std::optional<Trial> propose(bool wants_case);
+  // These six work as those of Sweep do, but the id of a trial is the number of its run.
+  std::optional<Trial> propose(SweptPart part);
+  void spare_failures(bool spares);
   sweep::Label take(const FinishedTrial& finished) const;
   void note(const RunRecord& record);
   std::string name_of(std::size_t number) const;
+  bool is_second_round(std::size_t number) const;
   // Stores the scopes if they have changed. Throws SystemError.
   void save();
 
@@ -45,7 +50,7 @@ class CampaignSweeps {
   const std::filesystem::path directory_;
   const SharedFolder* const shared_;
   std::deque<sweep::Sweep> sweeps_;
-  std::array<std::size_t, 2> turns_{};  // of scenarios, and of cases
+  std::array<std::size_t, 3> turns_{};  // by part
   std::set<std::size_t> runs_;
   bool is_saved_ = false;
 };

@@ -65,6 +65,7 @@ RunRecord record_of(const Campaign& campaign, const FinishedTrial& finished) {
   const CampaignRun run = campaign.run(finished.trial.id);
   RunRecord record{.number = run.number, .cell = run.cell, .seed = run.seed};
   record.ended = std::chrono::system_clock::now().time_since_epoch() / std::chrono::milliseconds(1);
+  record.avoided = finished.trial.test.plan.avoided;
   add_outcome(finished.trial.test.plan, finished.outcome, record);
   return record;
 }

@@ -10,7 +10,7 @@ bool SweptRuns::has_room() const {
 }
 
 std::optional<Trial> SweptRuns::propose() {
-  return has_room() ? sweeps_.propose(part_ == Part::cases) : std::nullopt;
+  return has_room() ? sweeps_.propose(part_) : std::nullopt;
 }
 
 bool SweptRuns::see(FinishedTrial finished) {

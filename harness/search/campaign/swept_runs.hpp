@@ -1,8 +1,6 @@
-// SweptRuns: the source of the scenarios of a campaign's sweeps, or the source of their cases. One
-// thread.
+// SweptRuns: the source of one part of a campaign's sweeps. One thread.
 #pragma once
 
-#include <cstdint>
 #include <optional>
 
 #include "harness/search/campaign/campaign_sweeps.hpp"
@@ -13,9 +11,9 @@ namespace faultline {
 
 class SweptRuns final : public RunSource {
  public:
-  enum class Part : std::uint8_t { scenarios, cases };
+  using Part = SweptPart;
 
-  // The campaign and its sweeps must outlive it. If it `is_beside_seeds`, the two parts together
+  // The campaign and its sweeps must outlive it. If it `is_beside_seeds`, all parts together
   // get at most one of their short runs for each seed.
   SweptRuns(const Campaign& campaign, CampaignSweeps& sweeps, Part part, bool is_beside_seeds,
             KeepRecord keep)

@@ -266,6 +266,9 @@ Json to_json(const RunRecord& record) {
   if (!record.system.empty()) json["system"] = record.system;
   if (record.cpu_seconds > 0) json["cpu-seconds"] = record.cpu_seconds;
   if (!record.ingredients.empty()) json["ingredients"] = record.ingredients;
+  if (!record.avoided.empty()) json["avoided"] = record.avoided;
+  if (record.trigger) json["trigger"] = *record.trigger;
+  if (record.trigger) json["trigger-cpu-seconds"] = record.trigger_cpu_seconds;
   if (!record.dimensions.empty()) json["dimensions"] = record.dimensions;
   if (record.ended > 0) json["ended"] = record.ended;
   if (record.coverage.nodes > 0) json["coverage"] = to_json(record.coverage);
@@ -298,6 +301,11 @@ Result<RunRecord> record_from_json(const Json& json, const Campaign& campaign) {
   if (fields.has("adopted")) fields.read("adopted", record.is_adopted);
   if (fields.has("cpu-seconds")) fields.read("cpu-seconds", record.cpu_seconds);
   if (fields.has("ingredients")) fields.read("ingredients", record.ingredients);
+  if (fields.has("avoided")) fields.read("avoided", record.avoided);
+  if (fields.has("trigger")) {
+    fields.read("trigger", record.trigger.emplace());
+    fields.read("trigger-cpu-seconds", record.trigger_cpu_seconds);
+  }
   if (fields.has("dimensions")) fields.read("dimensions", record.dimensions);
   if (fields.has("sweep")) record.swept = fields.keep(sweep::label_from_json(json["sweep"]));
   if (fields.has("ended")) fields.read("ended", record.ended);

@@ -138,6 +138,11 @@ struct RunRecord {
   bool is_adopted = false;  // Another shard has played this survey, and has its stored run.
   std::string system = {};  // See TrialOutcome.
   std::optional<ShortTest> short_test = {};  // It is stored with the run, and not in the journal.
+  std::vector<std::string> avoided = {};     // as --avoid names it
+  // After this run, the search has looked for the trigger of its failure; see sources/triggers.hpp.
+  // `cpu_seconds` does not include the time of that.
+  std::optional<std::vector<std::string>> trigger = {};
+  double trigger_cpu_seconds = 0;
 
   std::string name() const { return swept ? swept->text() : "seed " + std::to_string(seed); }
   bool passes_as_survey() const { return verdict == Verdict::valid && broken.empty(); }

@@ -103,7 +103,7 @@ OptionSet options_of_scenario() {
          ~option_set(&TestPlan::requires_waits, &TestPlan::survey, &TestPlan::start_seed,
                      &TestPlan::reseeds, &TestPlan::lost_messages, &TestPlan::trace,
                      &TestPlan::capture, &TestPlan::keep_data, &TestPlan::requirements,
-                     &TestPlan::failed_with, &TestPlan::failed_in);
+                     &TestPlan::failed_with, &TestPlan::failed_in, &TestPlan::syscall_limit);
 }
 
 std::vector<Draft> with_one_option_less(const Draft& draft) {

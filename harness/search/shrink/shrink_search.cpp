@@ -145,6 +145,15 @@ std::optional<ShrinkHints> look_for(const SameFailure& failure, const ScheduledT
 
 }  // namespace
 
+FailedRun failed_run(RecordedRun recorded, History history, Report report, SameFailure failure) {
+  std::string steps = std::exchange(recorded.plan.scenario, {}).text();
+  recorded.plan.scenario_name.clear();
+  recorded.plan.failed_with.clear();
+  recorded.plan.failed_in.clear();
+  return {std::move(recorded), std::move(history), std::move(report), std::move(failure),
+          std::move(steps)};
+}
+
 ScheduledTest FailedRun::as_test() const {
   return recordings_of(*this).front();
 }

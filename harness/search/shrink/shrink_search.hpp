@@ -25,6 +25,9 @@ struct FailedRun {
   ScheduledTest as_test() const;
 };
 
+// Keeps the steps apart from the plan, so that the plan fits the run's schedule.
+FailedRun failed_run(RecordedRun recorded, History history, Report report, SameFailure failure);
+
 // Returns the judge that looks for `failure`. It adds what else it finds to `others`, which must
 // outlive it.
 ShrinkJudge make_shrink_judge(SameFailure failure, OtherFailures& others);

@@ -5,7 +5,8 @@
 #include <set>
 #include <utility>
 
-#include "harness/core/rng.hpp"
+#include "harness/core/api_driver.hpp"
+#include "harness/core/avoided.hpp"
 
 namespace faultline {
 namespace {
@@ -16,9 +17,15 @@ bool has_sign(const FailureMemory::Run& run, const std::string& sign) {
   return std::ranges::count(run.signs, sign, &FailureSign::key) > 0;
 }
 
+bool tries_again(std::uint64_t seed, const std::string& what) {
+  return Rng(seed).split("steering").split(what).chance(1, 16);
+}
+
 // Returns the ingredient that was closest to the most failures, and that the fewest other runs had.
-// Returns an empty text if no run that failed had any.
-std::string best_suspect(const RememberedRuns& runs, const std::string& sign) {
+// Returns an empty text if no run that failed had any. If several are about as good, the failure
+// may need all of them. So each run lacks one at random, and only their combination goes untested.
+std::string best_suspect(const RememberedRuns& runs, const std::string& sign, Rng& rng) {
+  constexpr double kNearly = 0.8;
   struct Record {
     double weight = 0;  // in the runs that failed
     double failed = 0;
@@ -38,9 +45,13 @@ std::string best_suspect(const RememberedRuns& runs, const std::string& sign) {
       ++record.runs;
     }
   }
-  const auto best =
-      std::ranges::max_element(records, {}, [](const auto& each) { return each.second.score(); });
-  return best == records.end() || best->second.failed == 0 ? "" : best->first;
+  double best = 0;
+  for (const auto& [name, record] : records) best = std::max(best, record.score());
+  std::vector<std::string> suspects;
+  for (const auto& [name, record] : records) {
+    if (record.failed > 0 && record.score() >= kNearly * best) suspects.push_back(name);
+  }
+  return suspects.empty() ? "" : rng.pick(suspects);
 }
 
 }  // namespace
@@ -53,13 +64,13 @@ void FailureMemory::add(Run run) {
 
 // A failure may have several triggers, such as a kill by the clock and a kill at a point. So each
 // further ingredient is chosen among the runs that had none of the earlier ones.
-std::vector<std::string> FailureMemory::needs_of(const std::string& sign) const {
+std::vector<std::string> FailureMemory::needs_of(const std::string& sign, Rng rng) const {
   constexpr std::size_t kMaxNeeds = 6;
   RememberedRuns left;
   for (const Run& run : runs_) left.push_back(&run);
   std::vector<std::string> needs;
   while (needs.size() < kMaxNeeds) {
-    std::string name = best_suspect(left, sign);
+    std::string name = best_suspect(left, sign, rng);
     if (name.empty()) break;
     std::erase_if(left, [&name](const Run* run) { return run->ingredients.contains(name); });
     needs.push_back(std::move(name));
@@ -67,9 +78,29 @@ std::vector<std::string> FailureMemory::needs_of(const std::string& sign) const 
   return needs;
 }
 
-std::vector<std::string> FailureMemory::choose(std::uint64_t seed) {
+std::vector<std::string> FailureMemory::failing_workloads() const {
+  std::map<std::string, std::pair<int, int>> counts;  // of all runs, and of those that failed
+  for (const Run& run : runs_) {
+    for (const auto& [name, weight] : run.ingredients) {
+      if (!name.starts_with(kAvoidedWorkload)) continue;
+      ++counts[name].first;
+      counts[name].second += run.signs.empty() ? 0 : 1;
+    }
+  }
+  std::vector<std::string> names;
+  for (const auto& [name, count] : counts) {
+    if (count.second >= 3 && 2 * count.second > count.first) names.push_back(name);
+  }
+  return names;
+}
+
+std::vector<std::string> FailureMemory::choose(std::uint64_t seed, const Triggers& triggers) {
   std::map<std::string, std::vector<const RunFailure*>> failures;
   for (const Run& run : runs_) {
+    const auto is_covered = [&](const FailureSign& sign) { return triggers.covers(sign.key); };
+    if (run.ingredients.contains(avoided_workload(kApiWorkload)) &&
+        std::ranges::any_of(run.signs, is_covered))
+      continue;
     for (const FailureSign& sign : run.signs) failures[sign.key].push_back(&sign.failure);
   }
   std::set<std::string> avoided;
@@ -82,13 +113,16 @@ std::vector<std::string> FailureMemory::choose(std::uint64_t seed) {
           runs_.size() >= kMinRunsToGiveUp && 10 * its.size() > 9 * runs_.size();
       if (known->second.is_in_vain) continue;
     }
-    if (Rng(seed).split("steering").split(sign).chance(1, 16)) continue;
-    std::vector<std::string> needs = needs_of(sign);
+    if (tries_again(seed, sign)) continue;
+    std::vector<std::string> needs = needs_of(sign, Rng(seed).split("suspects").split(sign));
     if (needs.empty()) continue;
     avoided.insert(needs.begin(), needs.end());
     Steering& steering = steerings_.try_emplace(sign, Steering{*its.front(), {}}).first->second;
     steering.avoided = std::move(needs);
     ++steering.runs;
+  }
+  for (const std::string& name : triggers.avoided()) {
+    if (!tries_again(seed, name)) avoided.insert(name);
   }
   return {avoided.begin(), avoided.end()};
 }

@@ -11,8 +11,10 @@
 #include <string>
 #include <vector>
 
+#include "harness/core/rng.hpp"
 #include "harness/failures/failure_signs.hpp"
 #include "harness/search/engine/trial.hpp"
+#include "harness/search/sources/triggers.hpp"
 
 namespace faultline {
 
@@ -34,12 +36,16 @@ class FailureMemory {
   // Returns what the run of that seed is to avoid, in the order of the alphabet. A failure is
   // avoided while it has ended at least two of the latest runs, and more than a tenth of them. One
   // run in sixteen may have it even then, since another bug may need the same ingredients.
-  std::vector<std::string> choose(std::uint64_t seed);
+  // The triggers take the place of its own guesses.
+  std::vector<std::string> choose(std::uint64_t seed, const Triggers& triggers = {});
+
+  // Returns the workloads of which at least three runs have failed, and more than half, in any way.
+  std::vector<std::string> failing_workloads() const;
 
   const std::map<std::string, Steering>& steerings() const { return steerings_; }  // by sign
 
  private:
-  std::vector<std::string> needs_of(const std::string& sign) const;
+  std::vector<std::string> needs_of(const std::string& sign, Rng rng) const;
 
   std::deque<Run> runs_;
   std::map<std::string, Steering> steerings_;

@@ -6,6 +6,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "harness/core/api_driver.hpp"
+#include "harness/core/avoided.hpp"
 #include "harness/core/errors.hpp"
 #include "harness/core/tools/counted.hpp"
 #include "harness/core/tools/utf8.hpp"
@@ -31,7 +33,14 @@ TestPlan SeedSearch::begin(std::size_t position, const Guidance& guidance) {
   if (options_.steers) {
     for (FailureMemory::Run& run : recent_.begin(position)) failures_.add(std::move(run));
   }
-  TestPlan plan = draw_(seed, failures_.choose(seed));
+  std::vector<std::string> avoided = failures_.choose(seed, triggers_);
+  for (const std::string& name : failures_.failing_workloads()) {
+    if (spares_failures_ && std::ranges::count(avoided, name) == 0) avoided.push_back(name);
+  }
+  TestPlan plan = draw_(seed, avoided);
+  // Only a run of the API can avoid a call, and the summary counts the runs that avoid one.
+  if (plan.workload != kApiWorkload && std::erase_if(avoided, is_about_api) > 0)
+    plan = draw_(seed, avoided);
   const std::size_t first = position - position % options_.runs_per_start;
   if (first != position && !plan.start_seed && may_have_checkpoints(plan)) {
     plan.start_seed = options_.seed_at(first);
@@ -75,6 +84,14 @@ std::vector<std::string> SeedSearch::steerings() const {
     lines.push_back(fmt::format("`{}`: {}; {}", name_of_steered(steering.failure),
                                 counted(steering.runs, "run"), end));
   }
+  for (const Triggers::Trigger& one : triggers_.all()) {
+    const std::string name = name_of_steered(one.failure);
+    lines.push_back(
+        one.names.empty()
+            ? fmt::format("`{}`: avoiding its trigger did not help, and was given up", name)
+            : fmt::format("`{}`: {} of `api` avoided {}, and {} of them failed like this", name,
+                          counted(one.runs, "run"), printable(one.names.front()), one.failed));
+  }
   return lines;
 }
 
@@ -86,6 +103,14 @@ std::vector<std::string> SeedSearch::take_new_steerings() {
     lines.push_back(fmt::format("`{}` ends many runs, so most of the next ones avoid {}",
                                 name_of_steered(steering.failure),
                                 fmt::join(steering.avoided, ", ")));
+  }
+  for (; announced_triggers_ < triggers_.all().size(); ++announced_triggers_) {
+    const Triggers::Trigger& one = triggers_.all()[announced_triggers_];
+    if (one.names.empty()) continue;
+    lines.push_back(
+        printable(fmt::format("the call {} triggers `{}`, so most of the next runs avoid {}",
+                              one.names.back().substr(kAvoidedCall.size()),
+                              name_of_steered(one.failure), one.names.front())));
   }
   return lines;
 }

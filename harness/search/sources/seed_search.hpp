@@ -40,6 +40,10 @@ class SeedSearch {
   // Takes a run from the journal of a campaign that is resumed. Call it before begin().
   void remember(const RunFailures& failures, Ingredients ingredients);
 
+  // While this is on, runs avoid the workloads that mostly fail.
+  void spare_failures(bool spares) { spares_failures_ = spares; }
+  // A campaign fills these. Its scenarios avoid them, too.
+  Triggers& triggers() { return triggers_; }
   const PointCoverage& points() const { return points_; }
   void add_points(const PointCoverage& reached) { points_.add(reached); }
   // Returns a sentence for each failure that runs were steered away from. The second function
@@ -54,9 +58,12 @@ class SeedSearch {
   Options options_;
   PointCoverage points_;
   FailureMemory failures_;
+  Triggers triggers_;
+  bool spares_failures_ = false;
   Lagging<FailureMemory::Run> recent_{4};  // These runs are not yet in `failures_`.
   std::map<std::string, bool> avoidable_;
-  std::vector<std::string> announced_;  // The user has heard of the steering for these signs.
+  std::vector<std::string> announced_;  // The user has heard of the steering for these signs,
+  std::size_t announced_triggers_ = 0;  // and of so many triggers.
 };
 
 }  // namespace faultline

@@ -13,8 +13,10 @@
 
 #include "harness/core/avoided.hpp"
 #include "harness/core/tools/stable_hash.hpp"
+#include "harness/planning/assembly.hpp"
 #include "harness/scenario/language.hpp"
 #include "harness/search/sweep/hold_cases.hpp"
+#include "harness/search/sweep/scenario_cost.hpp"
 
 namespace faultline::sweep {
 namespace {
@@ -58,9 +60,9 @@ std::string situation_of(const Survey& survey, const Site& site) {
 // A healthy majority repairs a damaged node. So a site is best if the cluster needs the node, and
 // if the node is just dealing with a fault. A small cluster shows more than a single node, and
 // costs less than a large one. The fewer sites a point has, the less likely a random run hits it.
-auto rank_of(const Case& one, std::size_t sites_of_point) {
+auto rank_of(const Case& one, bool is_costly, std::size_t sites_of_point) {
   const Site& site = *one.site;
-  return std::tuple(site.step == 0, site.is_repeated, !site.is_needed, !site.is_subject,
+  return std::tuple(site.step == 0, site.is_repeated, is_costly, !site.is_needed, !site.is_subject,
                     std::abs(one.survey->plan.nodes - 3), one.survey->plan.nodes, sites_of_point,
                     site.since);
 }
@@ -79,12 +81,30 @@ std::vector<Case> sites_of(std::span<const Survey> surveys, bool wants_places) {
   return all;
 }
 
-// Returns the sites of each class, the best first.
+// Each case in a scenario of the API ends with comparisons under each leader and after a restart.
+double cost_of_case(const Survey& survey) {
+  return estimated_cost(survey.plan) / survey.plan.nodes * (tests_api(survey.plan) ? 3 : 1);
+}
+
+// Returns the sites of each class, the best first. A site is costly if a scenario of less than half
+// the cost reaches the same point.
 std::map<std::string, std::vector<Case>> sites_by_class(std::vector<Case> all) {
-  std::unordered_map<std::string_view, std::size_t> sites;
-  for (const Case& one : all) ++sites[one.site->point];
-  std::ranges::stable_sort(
-      all, {}, [&sites](const Case& one) { return rank_of(one, sites.at(one.site->point)); });
+  struct OfPoint {
+    std::size_t sites = 0;
+    double least_cost = HUGE_VAL;
+  };
+  std::unordered_map<const Survey*, double> costs;
+  std::unordered_map<std::string_view, OfPoint> points;
+  for (const Case& one : all) {
+    if (!costs.contains(one.survey)) costs[one.survey] = cost_of_case(*one.survey);
+    OfPoint& point = points[one.site->point];
+    ++point.sites;
+    point.least_cost = std::min(point.least_cost, costs.at(one.survey));
+  }
+  std::ranges::stable_sort(all, {}, [&](const Case& one) {
+    const OfPoint& point = points.at(one.site->point);
+    return rank_of(one, costs.at(one.survey) > 2 * point.least_cost, point.sites);
+  });
   std::map<std::string, std::vector<Case>> classes;
   for (const Case& one : all) classes[class_of(one.site->point)].push_back(one);
   return classes;
@@ -151,7 +171,7 @@ int novelty_of(const Candidate& one, std::size_t aspect, const SeenValues& seen)
 
 // The aspects take turns, and each brings a case forward that is new in it. A fault that the class
 // has not had yet has every other turn. Returns how many cases were brought forward. The first case
-// keeps its place.
+// keeps its place, and a plain restart follows it, since an election may repair the damage.
 std::size_t bring_new_forward(std::vector<Candidate>& cases) {
   if (cases.empty()) return 0;
   SeenValues seen;
@@ -166,6 +186,7 @@ std::size_t bring_new_forward(std::vector<Candidate>& cases) {
     return true;
   };
   bool has_new_faults = true;
+  bring_forward(kPlainRestart);
   for (std::size_t aspect = kTreatment, idle = 0; idle < kAspects;
        aspect = (aspect + 1) % kAspects) {
     has_new_faults = has_new_faults && bring_forward(kFault);

@@ -65,13 +65,25 @@ std::vector<Case> Opening::choose(Candidates& candidates, std::size_t count,
     ++of_fault_[its.treatment->fault];
     ++of_class_[best->second];
     ++of_pair_[{its.treatment->fault, best->second}];
-    given_.insert(key_of(its));
-    const Survey& kept = kept_.emplace_back(
-        Survey{its.survey->plan, {*its.site}, {*its.treatment}, its.survey->position});
-    cases.push_back({&kept, kept.sites.data(), kept.treatments.data()});
+    cases.push_back(keep(its));
     candidates.erase(best);
   }
   return cases;
+}
+
+std::vector<Case> Opening::take_first(const std::vector<Case>& cases, std::size_t count) {
+  std::vector<Case> taken;
+  for (const Case& one : cases) {
+    if (taken.size() < count && !has_like(one)) taken.push_back(keep(one));
+  }
+  return taken;
+}
+
+Case Opening::keep(const Case& one) {
+  given_.insert(key_of(one));
+  const Survey& kept = kept_.emplace_back(
+      Survey{one.survey->plan, {*one.site}, {*one.treatment}, one.survey->position});
+  return {&kept, kept.sites.data(), kept.treatments.data()};
 }
 
 bool Opening::has_like(const Case& one) const {

@@ -23,6 +23,8 @@ class Opening {
   // Returns a few cases of the next survey, with the pairs of a fault and a class that have had the
   // fewest. They point into the opening.
   Cases take(const Survey& survey);
+  // Returns up to `count` of these cases, in their order, leaving out those like an earlier one.
+  std::vector<Case> take_first(const std::vector<Case>& cases, std::size_t count);
   std::size_t size() const { return kept_.size(); }  // It has given so many cases.
 
   // Returns whether it has given a case with the same system, point, role, fault and sequel.
@@ -34,6 +36,8 @@ class Opening {
   // Moves up to `count` of the candidates into the opening. The lowest rank of a class breaks ties.
   std::vector<Case> choose(Candidates& candidates, std::size_t count,
                            const std::function<std::ptrdiff_t(const std::string&)>& rank);
+
+  Case keep(const Case& one);
 
   std::deque<Survey> kept_;  // Each has the one site and the one treatment of a case.
   std::set<std::string> given_;  // It has the keys of those cases.

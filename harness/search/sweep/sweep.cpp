@@ -31,7 +31,10 @@ std::vector<Site> stored_sites(const std::filesystem::path& file) {
 }  // namespace
 
 Sweep::Sweep(const Scenarios& scenarios, std::filesystem::path folder, Shard shard)
-    : folder_(std::move(folder)), programs_(scenarios.plans, folder_), shard_(shard) {
+    : folder_(std::move(folder)),
+      programs_(scenarios.plans, folder_),
+      shard_(shard),
+      second_round_(2 * (scenarios.plans.size() - scenarios.repeats)) {
   for (const TestPlan& plan : scenarios.plans)
     plans_.insert(plans_.end(), {plan, gentler_form(plan)});
   add_retries();
@@ -71,7 +74,8 @@ bool Sweep::is_wanted(std::size_t position) const {
   if (!plans_[position] || have_passed_.contains(position)) return false;
   if (retries_.contains(position)) return missed_.contains(retries_.at(position));
   return position % 2 == 0 ||
-         (have_passed_.contains(position - 1) && !have_passed_.at(position - 1));
+         (have_passed_.contains(position - 1) && !have_passed_.at(position - 1) &&
+          !unplayable_.contains(position - 1));
 }
 
 std::vector<std::size_t> Sweep::open_surveys() const {
@@ -84,6 +88,7 @@ std::vector<std::size_t> Sweep::open_surveys() const {
 
 std::optional<Trial> Sweep::propose_survey(const std::function<bool(std::size_t)>& may_play) {
   for (const std::size_t position : open_surveys()) {
+    if (spares_failures_ && setbacks_.awaits(plans_[position]->scenario_name)) continue;
     if (may_play && !may_play(position)) continue;
     begun_.insert(position);
     return Trial{.test = {*plans_[position], {}, true}, .id = position, .saves = {0}};
@@ -92,12 +97,20 @@ std::optional<Trial> Sweep::propose_survey(const std::function<bool(std::size_t)
 }
 
 std::optional<Trial> Sweep::propose_case() {
-  while (!own_cases_.empty()) {
-    const std::size_t index = own_cases_.front();
-    own_cases_.pop_front();
+  for (auto next = own_cases_.begin(); next != own_cases_.end();) {
+    const std::size_t index = *next;
+    if (spares_failures_ && setbacks_.awaits(cases_[index])) {
+      ++next;
+      continue;
+    }
+    next = own_cases_.erase(next);
     if (!have_passed_.contains(plans_.size() + index)) return trial_of(index);
   }
   return std::nullopt;
+}
+
+void Sweep::note_avoided(std::size_t position, const std::vector<std::string>& avoided) {
+  if (position < plans_.size() && plans_[position]) plans_[position]->avoided = avoided;
 }
 
 // The trial saves the world just before its step, if one of the next trials can use that.
@@ -174,7 +187,6 @@ std::filesystem::path Sweep::file_of(std::size_t position) const {
 
 // The strike alone mostly makes a case fail, so its other sequels would fail in the same way.
 void Sweep::put_off_sequels(std::size_t index) {
-  if (index >= cases_.size()) return;
   const Case& failed = cases_[index];
   std::stable_partition(own_cases_.begin(), own_cases_.end(), [&](std::size_t other) {
     const Case& one = cases_[other];
@@ -196,7 +208,13 @@ std::vector<std::size_t> Sweep::add_cases(const std::vector<Case>& cases) {
 void Sweep::note(std::size_t position, bool has_passed,
                  const std::map<std::string, bool>& situations) {
   have_passed_[position] = has_passed;
-  if (!has_passed && position >= plans_.size()) put_off_sequels(position - plans_.size());
+  if (const std::size_t index = position - plans_.size();
+      position >= plans_.size() && index < cases_.size()) {
+    setbacks_.see(cases_[index], has_passed);
+    if (!has_passed) put_off_sequels(index);
+  }
+  if (!has_passed && position < second_round_ && plans_[position])
+    setbacks_.see_failed_scenario(plans_[position]->scenario_name);
   if (!is_surveying()) return;
   if (has_passed && position < plans_.size() && plans_[position]) {
     for (const std::string& name : scenario::situations_of(*plans_[position])) {
@@ -205,18 +223,31 @@ void Sweep::note(std::size_t position, bool has_passed,
   }
   for (; opened_ < plans_.size(); ++opened_) {
     if (is_wanted(opened_)) return;
-    const bool is_last = opened_ + 2 >= 2 * scope_.scenarios;
-    if (is_last || !have_passed_.contains(opened_) || !have_passed_.at(opened_)) continue;
+    open(opened_);
+  }
+  list_cases();
+}
+
+// Adds the cases that can be tried now that all surveys up to this one have ended.
+void Sweep::open(std::size_t position) {
+  constexpr std::size_t kCasesOfFirstRound = 1000;
+  if (position + 2 >= 2 * scope_.scenarios) return;  // The full list is about to come.
+  if (have_passed_.contains(position) && have_passed_.at(position)) {
     // A later scenario may still show that the cluster needs all of its nodes.
-    const TestPlan& plan = *plans_[opened_];
-    const Survey survey{plan, stored_sites(file_of(opened_)), treatments_for(plan, true), opened_};
-    const Opening::Cases cases = opening_.take(survey);
+    const TestPlan& plan = *plans_[position];
+    const Opening::Cases cases = opening_.take(
+        {plan, stored_sites(file_of(position)), treatments_for(plan, true), position});
     // The cases of new classes overtake those that wait.
     const std::vector<std::size_t> early = add_cases(cases.of_new_classes);
     own_cases_.insert(own_cases_.begin(), early.begin(), early.end());
     std::ranges::copy(add_cases(cases.others), std::back_inserter(own_cases_));
   }
-  list_cases();
+  if (position + 1 != second_round_) return;
+  const std::vector<Survey> surveys = passed_surveys(second_round_);
+  std::vector<std::size_t> own =
+      add_cases(opening_.take_first(cases_of(surveys), kCasesOfFirstRound));
+  if (is_fresh_seed(plans_.front()->seed)) shuffle_share(own, plans_.front()->seed);
+  std::ranges::copy(own, std::back_inserter(own_cases_));
 }
 
 void Sweep::store_names_of_cases() const {
@@ -229,26 +260,32 @@ void Sweep::store_names_of_cases() const {
   require(replace_file(folder_ / kNamesOfCases, names));
 }
 
-void Sweep::list_cases() {
-  surveys_.resize(plans_.size());
-  const bool may_need_all = std::ranges::any_of(have_passed_, [this](const auto& run) {
-    return run.first < plans_.size() && plans_[run.first] && !run.second &&
+// Returns the surveys before that position. Those that have failed have no sites.
+std::vector<Survey> Sweep::passed_surveys(std::size_t end) const {
+  std::vector<Survey> surveys(end);
+  const bool may_need_all = std::ranges::any_of(have_passed_, [&](const auto& run) {
+    return run.first < end && plans_[run.first] && !run.second &&
            takes_minority_down(*plans_[run.first]);
   });
   std::set<std::pair<int, std::string>> clusters;
   for (const auto& [position, has_passed] : have_passed_) {
-    if (position >= plans_.size() || !plans_[position] || !has_passed) continue;
+    if (position >= end || !plans_[position] || !has_passed) continue;
     if (retries_.contains(position) && missed_.contains(position)) continue;
     const TestPlan& plan = *plans_[position];
-    surveys_[position] = {plan, stored_sites(file_of(position)), treatments_for(plan, may_need_all),
-                          position};
+    surveys[position] = {plan, stored_sites(file_of(position)), treatments_for(plan, may_need_all),
+                         position};
     // The first start of a cluster is swept once. In the simulator, a sweep begins with step 1.
     const bool is_first = clusters.emplace(plan.nodes, system_of(plan)).second;
     const bool is_simulated = !traits_of(plan.environment).emulates_kernel;
-    std::erase_if(surveys_[position].sites, [&](const Site& site) {
+    std::erase_if(surveys[position].sites, [&](const Site& site) {
       return site.step == 0 && (is_simulated || (!is_first && site.obstacle.empty()));
     });
   }
+  return surveys;
+}
+
+void Sweep::list_cases() {
+  surveys_ = passed_surveys(plans_.size());
   std::vector<Case> all = cases_of(surveys_);
   std::stable_partition(all.begin(), all.end(),
                         [this](const Case& one) { return !opening_.has_like(one); });

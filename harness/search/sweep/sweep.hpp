@@ -20,6 +20,7 @@
 #include "harness/search/sweep/cases.hpp"
 #include "harness/search/sweep/omissions.hpp"
 #include "harness/search/sweep/opening.hpp"
+#include "harness/search/sweep/setbacks.hpp"
 #include "harness/search/sweep/swept_programs.hpp"
 
 namespace faultline::sweep {
@@ -32,6 +33,9 @@ struct Scenarios {
   // each cluster.
   std::vector<TestPlan> plans;
   std::map<std::string, std::string> skipped;  // This says why the target cannot play the others.
+  // So many of the last plans play an earlier scenario again, with other settings or another
+  // workload. If this is not 0, the best cases of the others do not wait for them.
+  std::size_t repeats = 0;
 };
 
 class Sweep {
@@ -46,6 +50,15 @@ class Sweep {
   // proposed, or if the next one depends on a survey that is still under way.
   std::optional<Trial> propose_survey(const std::function<bool(std::size_t)>& may_play = {});
   std::optional<Trial> propose_case();
+  // Returns whether the survey is a repeat, or has a further seed for a missed situation.
+  bool is_second_round(std::size_t position) const { return position >= second_round_; }
+  // While this is on, no trial is proposed that is likely to fail; see setbacks.hpp.
+  void spare_failures(bool spares) { spares_failures_ = spares; }
+  // Call these before note(). The first one says that a survey was played with this --avoid, which
+  // its cases then need, too. The second says that a step of it did not happen, so that its gentler
+  // form would be in vain.
+  void note_avoided(std::size_t position, const std::vector<std::string>& avoided);
+  void note_unplayable(std::size_t position) { unplayable_.insert(position); }
   // Returns the label of a trial that has ended, and stores its survey. Throws SystemError.
   Label take(std::size_t position, const TrialOutcome& outcome) const;
   // Notes that a run is recorded, now or before the sweep was resumed. Throws UsageError if a
@@ -72,6 +85,8 @@ class Sweep {
   void store_survey(std::size_t position, std::string_view sites) const;
   void put_off_sequels(std::size_t index);
   std::vector<std::size_t> add_cases(const std::vector<Case>& cases);
+  void open(std::size_t position);
+  std::vector<Survey> passed_surveys(std::size_t end) const;
   void list_cases();
   void store_names_of_cases() const;
   Label label_of(std::size_t index) const;
@@ -80,10 +95,12 @@ class Sweep {
   const std::filesystem::path folder_;
   const SweptPrograms programs_;
   const Shard shard_;
+  const std::size_t second_round_;              // the first position of it
   std::vector<std::optional<TestPlan>> plans_;  // These are the surveys, by position.
   std::map<std::size_t, bool> have_passed_;     // This has the runs that are recorded.
   std::map<std::size_t, std::size_t> retries_;  // Each of these repeats an earlier position,
   std::set<std::size_t> missed_;                // if that has passed without its situation.
+  std::set<std::size_t> unplayable_;
   std::set<std::size_t> begun_;                 // These surveys were proposed.
   std::vector<Survey> surveys_;                 // A survey that has failed has no sites here.
   Opening opening_;
@@ -91,6 +108,8 @@ class Sweep {
   std::vector<Case> cases_;
   KnownChanges known_changes_;
   std::deque<std::size_t> own_cases_;  // This shard has not proposed these yet.
+  Setbacks setbacks_;
+  bool spares_failures_ = false;
   Scope scope_;
 };
 

@@ -76,6 +76,8 @@ std::vector<Choice> read_settings(Fields& fields) {
         value.refuse("a choice must not contain a comma or a space");
     }
     if (const auto drawn = field.find("drawn")) setting.drawn = drawn->flag().value_or(false);
+    if (const auto in_scenarios = field.find("in_scenarios"))
+      setting.in_scenarios = in_scenarios->flag().value_or(true);
     field.refuse_unknown();
     if (setting.values.empty()) setting.values.emplace_back();  // it was refused
     settings.push_back(std::move(setting));

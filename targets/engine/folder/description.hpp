@@ -89,6 +89,7 @@ struct Choice {
   bool drawn = false;
   std::map<std::string, std::string> texts;  // {set:NAME} becomes these in place of the values.
   std::optional<std::pair<std::int64_t, std::int64_t>> range = {};
+  bool in_scenarios = true;
 
   const std::string& text_of(const std::string& value) const {
     return texts.contains(value) ? texts.at(value) : value;

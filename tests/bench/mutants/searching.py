@@ -112,7 +112,7 @@ def read_outcome(journal: Path, max_cpu: float) -> Record:
     outcome: Record = {"found": False, "cpu": 0.0, "runs": 0, "unknown": 0}
     for line in journal.read_text().split("\n")[1:-1] if journal.exists() else []:
         run: Record = json.loads(line)
-        outcome["cpu"] += run.get("cpu-seconds", 0)
+        outcome["cpu"] += run.get("cpu-seconds", 0) + run.get("trigger-cpu-seconds", 0)
         if outcome["cpu"] > max_cpu:
             if run.get("verdict") == "invalid":
                 outcome["note"] = f"found too late, after {outcome['cpu']:.1f} s"

@@ -1,5 +1,6 @@
 #include <gmock/gmock.h>
 
+#include "harness/api/draw/argument_names.hpp"
 #include "harness/api/draw/arguments.hpp"
 #include "harness/api/draw/call_mix.hpp"
 #include "harness/api/draw/lifetimes.hpp"
@@ -115,6 +116,28 @@ TEST(ApiDrawing, ALongRunSendsAllCalls) {
 
 TEST(ApiDrawing, EasyCallsDoNotCrowdOutAHardOne) {
   EXPECT_GT(successes_among(1'000, std::nullopt)["hard"], 60);  // With equal odds it would be 50.
+}
+
+TEST(ApiDrawing, AnAvoidedArgumentIsLeftOutOfEachWriteThatMayLackIt) {
+  TestedApi api = *folder::built_in_api(R"({"port": 1, "pools": {"step": {"range": {"limit?": 1}}},
+    "operations": [{"f": "get", "http": "GET /"},
+      {"f": "put", "http": "PUT /", "value": {"body": {"key": 1, "ttl?": 1, "first": {"pool": "step"}}}},
+      {"f": "txn", "http": "PUT /", "value": {"body": {"list": {"pool": "step"}, "min": 1, "max": 2}}}]})");
+  EXPECT_EQ(argument_name("txn /body/steps/*/range/limit"), "range/limit");
+  EXPECT_TRUE(has_optional_argument(api, "put/ttl"));
+  EXPECT_TRUE(has_optional_argument(api, "range/limit"));
+  EXPECT_FALSE(has_optional_argument(api, "put/key"));
+  const auto sent = [&api](const char* call) {
+    Rng rng(1);
+    std::string all;
+    for (int i = 0; i < 50; ++i)
+      all += draw_arguments(api, *api.find(call), Memory(), rng, Optionals::some).dump();
+    return all;
+  };
+  EXPECT_THAT(sent("txn"), testing::HasSubstr("limit"));
+  api.avoided_arguments = {"range/limit"};
+  EXPECT_THAT(sent("txn") + sent("put"), testing::Not(testing::HasSubstr("limit")));
+  EXPECT_THAT(sent("put"), testing::HasSubstr("ttl"));
 }
 
 TEST(ApiDrawing, AnAvoidedCallIsSentOnlyIfNoOtherSucceeds) {

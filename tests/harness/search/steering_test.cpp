@@ -127,6 +127,77 @@ TEST(FailureMemory, ARareFailureChangesNothing) {
   for (std::uint64_t seed = 0; seed < 20; ++seed) EXPECT_TRUE(memory.choose(seed).empty());
 }
 
+TEST(FailureMemory, RunsLackOneOfTwoFaultsThatFailTogether) {
+  FailureMemory memory;
+  for (int i = 0; i < 4; ++i)
+    memory.add({signs_of({{failure("set", "lost-write")}}), {{"kill", 16}, {"pause", 16}}});
+  std::set<std::vector<std::string>> choices;
+  for (std::uint64_t seed = 0; seed < 50; ++seed) choices.insert(memory.choose(seed));
+  EXPECT_THAT(choices, ElementsAre(ElementsAre(), ElementsAre("kill"), ElementsAre("pause")));
+}
+
+TEST(FailureMemory, AWorkloadFailsOftenEvenIfEachFailureIsAnother) {
+  FailureMemory memory;
+  for (const char* field : {"a", "b", "c"}) {
+    EXPECT_THAT(memory.failing_workloads(), ElementsAre());
+    memory.add({signs_of({{failure("api", "different-answers", field)}}), {{"workload:api", 5}}});
+    memory.add({{}, {{"workload:set", 5}}});
+  }
+  EXPECT_THAT(memory.failing_workloads(), ElementsAre("workload:api"));
+}
+
+Triggers::Run differs_in(const char* field, std::vector<std::string> avoided = {}) {
+  return {signs_of({{failure("api", "different-answers", field)}}), std::move(avoided)};
+}
+
+Triggers with_trigger(std::vector<std::string> names) {
+  Triggers triggers;
+  triggers.see(differs_in("size"));
+  triggers.add(differs_in("size"), std::move(names));
+  return triggers;
+}
+
+TEST(Triggers, OnlyAFailureThatComesAgainGetsAnExperiment) {
+  Triggers triggers;
+  EXPECT_FALSE(triggers.wants_trigger(differs_in("size")));
+  triggers.see(differs_in("size"));
+  EXPECT_TRUE(triggers.wants_trigger(differs_in("size")));
+  EXPECT_FALSE(triggers.wants_trigger(differs_in("name")));
+  triggers.add(differs_in("size"), {});
+  EXPECT_TRUE(triggers.wants_trigger(differs_in("size")));
+  triggers.add(differs_in("size"), {});
+  EXPECT_FALSE(triggers.wants_trigger(differs_in("size")));
+}
+
+TEST(Triggers, OnlyRunsThatAvoidTheTriggerShowASecondOne) {
+  Triggers triggers = with_trigger({"call:purge"});
+  triggers.see(differs_in("size"));
+  EXPECT_FALSE(triggers.wants_trigger(differs_in("size", {"call:purge"})));
+  triggers.see(differs_in("size", {"call:purge"}));
+  EXPECT_FALSE(triggers.wants_trigger(differs_in("size")));
+  EXPECT_TRUE(triggers.wants_trigger(differs_in("size", {"call:purge"})));
+}
+
+TEST(Triggers, AnArgumentThatDoesNotHelpGivesWayToItsCallAndThenToNothing) {
+  Triggers triggers = with_trigger({"argument:put/ttl", "call:put"});
+  for (const char* name : {"argument:put/ttl", "call:put"}) {
+    EXPECT_THAT(triggers.avoided(), ElementsAre(name));
+    for (int i = 0; i < 6; ++i) triggers.see(differs_in("size", {name}));
+  }
+  EXPECT_THAT(triggers.avoided(), ElementsAre());
+  Triggers helpful = with_trigger({"call:put"});
+  for (int i = 0; i < 20; ++i) helpful.see(differs_in(i % 2 == 0 ? "size" : "name", {"call:put"}));
+  EXPECT_THAT(helpful.avoided(), ElementsAre("call:put"));
+}
+
+TEST(Triggers, TheyTakeThePlaceOfAGuess) {
+  FailureMemory memory;
+  for (int i = 0; i < 2; ++i)
+    memory.add({differs_in("size").signs, {{"workload:api", 5}, {"call:add", 16}}});
+  EXPECT_THAT(memory.choose(1), ElementsAre("call:add"));
+  EXPECT_THAT(memory.choose(1, with_trigger({"call:zap"})), ElementsAre("call:zap"));
+}
+
 TEST(Ingredients, TheLastFaultsOfTheNodeThatFailedWeighMost) {
   History history;
   const auto add = [&](Symbol f, const Value& value) {

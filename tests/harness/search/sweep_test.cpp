@@ -1,4 +1,5 @@
 // Tests which cases a sweep makes of its surveys, and in which order.
+#include <fmt/format.h>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -310,6 +311,74 @@ TEST(Sweep, AScenarioThatMissesItsSituationGetsOtherSeeds) {
   EXPECT_THAT(seeds_until(1), ElementsAre(1));
   EXPECT_THAT(seeds_until(2), ElementsAre(1, 2));
   EXPECT_THAT(seeds_until(9), ElementsAre(1, 2, 3, 4));
+}
+
+TEST(Sweep, APointIsFirstStruckInACheapScenarioAndSoonGetsAPlainRestart) {
+  std::vector<Survey> surveys(2, {plan_of_etcd(3), {}, treatments_for(plan_of_etcd(3))});
+  surveys[0].plan.scenario = "steps: [writes: 500, restart: all]";
+  surveys[0].sites.push_back({.step = 1, .point = "write a", .is_needed = true});
+  surveys[1].sites.push_back({.step = 1, .point = "write a"});
+  const std::vector<Case> cases = cases_of(surveys);
+  EXPECT_EQ(cases.at(0).survey, &surveys[1]);
+  EXPECT_EQ(cases.at(1).treatment->sequel, "comeback");
+}
+
+class SweepWithRepeat : public testing::Test {
+ protected:
+  static Scenarios scenarios() {
+    Scenarios all{.repeats = 1};
+    for (const char* name : {"a", "b", "a with size=small"}) {
+      all.plans.push_back(plan_of_etcd(3));
+      all.plans.back().scenario_name = name;
+    }
+    return all;
+  }
+  void play(std::size_t position, bool passes) {
+    TrialOutcome outcome;
+    for (char file = 'a'; file <= 'z'; ++file) {
+      outcome.survey += fmt::format(R"({{"step":1,"since-ns":0,"point":"write {}","nodes":"n1",)"
+                                    R"("count":1,"role":"leader","after":"","subject":false,)"
+                                    R"("needed":false,"takes-space":false,"repeated":false}})"
+                                    "\n",
+                                    file);
+    }
+    sweep_.take(position, outcome);
+    sweep_.note(position, passes);
+  }
+
+  ScratchDirectory folder_;
+  Sweep sweep_{scenarios(), folder_.path(), {}};
+};
+
+TEST_F(SweepWithRepeat, TheBestCasesDoNotWaitForItAndAvoidWhatTheirSurveyDid) {
+  sweep_.note_avoided(0, {"call:txn"});
+  play(0, true);
+  play(2, true);
+  EXPECT_THAT(sweep_.open_surveys(), ElementsAre(4));
+  EXPECT_THAT(sweep_.propose_case()->test.plan.avoided, ElementsAre("call:txn"));
+  int cases = 0;
+  while (sweep_.propose_case()) ++cases;
+  EXPECT_GT(cases, 100);
+}
+
+TEST_F(SweepWithRepeat, AScenarioThatCannotBePlayedIsNotTriedMoreGently) {
+  sweep_.note_unplayable(0);
+  play(0, false);
+  play(2, false);
+  EXPECT_THAT(sweep_.open_surveys(), ElementsAre(3, 4));
+}
+
+TEST_F(SweepWithRepeat, WhatIsLikelyToFailIsPutOffWhileFailuresAreSpared) {
+  sweep_.note_unplayable(0);
+  play(0, false);
+  play(2, true);
+  for (int i = 0; i < 2; ++i) sweep_.note(sweep_.propose_case()->id, false);
+  sweep_.spare_failures(true);
+  EXPECT_FALSE(sweep_.propose_survey().has_value());
+  EXPECT_FALSE(sweep_.propose_case().has_value());
+  sweep_.spare_failures(false);
+  EXPECT_EQ(sweep_.propose_survey()->id, 4);
+  EXPECT_TRUE(sweep_.propose_case().has_value());
 }
 
 }  // namespace

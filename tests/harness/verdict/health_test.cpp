@@ -45,6 +45,14 @@ TEST_F(HealthTest, HasNothingToSayOfANodeThatCameBack) {
   EXPECT_EQ(said(check()), "nothing");
 }
 
+TEST_F(HealthTest, ARemovalWithoutAnAnswerMayTakeEffectAfterTheMembersWereRestored) {
+  story_.does(0, "change-members", Value::List{"remove", "n2"}, "no-answer");
+  story_.does(kSecond / 2, "restore-members");
+  never_starts({}, "exited with status 0");
+  EXPECT_THAT(said(check()), EndsWith("; but its removal may have taken effect late"));
+  EXPECT_EQ(check()->verdict, Verdict::unknown);
+}
+
 TEST_F(HealthTest, ALineThatANodeRepeatsIsQuotedOnce) {
   story_.does(20 * kSecond, "healed");
   is_not_ready("n2");

@@ -127,6 +127,7 @@ struct KnownAnswers {
   // What requests write, then what read() finds.
   std::array<Bytes, kMostRequests + kMostInputs + kControllerInputs> buffers{};
   std::array<std::size_t, kMostInputs + kControllerInputs> owners{};  // the slots that have them
+  std::uint64_t stops = 0;  // The supervisor's count of system calls, for the controller.
 
   void begin(std::uint32_t its_process, std::uint64_t its_memory, bool of_controller = false);
   [[gnu::always_inline]] std::size_t slot_of(std::uint64_t descriptor) const {

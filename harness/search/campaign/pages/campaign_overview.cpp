@@ -57,6 +57,21 @@ std::string kinds_of_runs(const std::vector<RunRecord>& records, const CampaignS
   return fmt::format("{}", fmt::join(kinds, ", "));
 }
 
+// Returns "call:purge in 31 runs, lost-writes in 4", or an empty text.
+std::string avoided_in(const std::vector<RunRecord>& records) {
+  std::map<std::string, std::size_t> runs;
+  for (const RunRecord& record : records) {
+    for (const std::string& name : record.avoided) ++runs[name];
+  }
+  runs.erase("none");
+  std::multimap<std::size_t, std::string, std::greater<>> by_runs;
+  for (const auto& [name, count] : runs) by_runs.emplace(count, name);
+  Names all;
+  for (const auto& [count, name] : by_runs)
+    all.push_back(name + " in " + (all.empty() ? counted(count, "run") : std::to_string(count)));
+  return some_of(all);
+}
+
 void add_gaps_of_sweep(const sweep::Coverage& swept, CampaignOverview::Facts& untested) {
   if (const auto [why, count] = commonest_skip(swept); count > 0) {
     const std::string some =
@@ -121,6 +136,8 @@ CampaignOverview overview_of(const Campaign& campaign, const std::vector<RunReco
     overview.tested.emplace_back("faults", printable(faults));
   if (!summary.untried_faults.empty())
     overview.untested.emplace_back("faults", "never tried: " + some_of(summary.untried_faults));
+  if (const std::string avoided = avoided_in(records); !avoided.empty())
+    overview.untested.emplace_back("avoided", avoided);
   Names reached;
   const auto add = [&](const char* heading, const auto& counts, const char* things,
                        const char* never) {

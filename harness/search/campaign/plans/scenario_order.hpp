@@ -5,11 +5,9 @@
 #include <vector>
 
 #include "harness/plan/plan.hpp"
+#include "harness/search/sweep/scenario_cost.hpp"
 
 namespace faultline {
-
-// Estimates the CPU time of a scenario. The unit is about a second of an idle node.
-double estimated_cost(const TestPlan& plan);
 
 // Merges the lists so that each has had about the same CPU time at any moment. Each list keeps its
 // order, and the first plan of the first list comes first.

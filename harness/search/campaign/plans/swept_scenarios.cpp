@@ -117,7 +117,9 @@ class SweptCatalogue {
                                last));
     }
     result_.plans = in_equal_shares(std::move(first));
-    std::ranges::move(in_equal_shares(std::move(later)), std::back_inserter(result_.plans));
+    Plans repeats = in_equal_shares(std::move(later));
+    result_.repeats = repeats.size();
+    std::ranges::move(repeats, std::back_inserter(result_.plans));
     return std::move(result_);
   }
 

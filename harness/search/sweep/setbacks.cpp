@@ -1,0 +1,39 @@
+#include "harness/search/sweep/setbacks.hpp"
+
+#include <algorithm>
+#include <array>
+
+namespace faultline::sweep {
+namespace {
+
+std::array<std::string, 3> likenesses_of(const Case& one) {
+  const std::string& fault = one.treatment->fault;
+  return {fault + " and " + one.treatment->sequel, fault + " at " + one.site->point,
+          one.survey->plan.scenario_name};
+}
+
+}  // namespace
+
+void Setbacks::see(const Case& one, bool has_passed) {
+  for (const std::string& part : likenesses_of(one)) {
+    Count& count = counts_[part];
+    ++count.tried;
+    count.failed += has_passed ? 0 : 1;
+  }
+}
+
+bool Setbacks::awaits(const std::string& scenario) const {
+  return std::ranges::any_of(
+      scenarios_, [&](const std::string& name) { return scenario.starts_with(name + " with "); });
+}
+
+bool Setbacks::awaits(const Case& one) const {
+  const auto fails_often = [&](const std::string& part) {
+    const auto count = counts_.find(part);
+    return count != counts_.end() && count->second.failed >= 2 &&
+           4 * count->second.failed > count->second.tried;
+  };
+  return std::ranges::any_of(likenesses_of(one), fails_often);
+}
+
+}  // namespace faultline::sweep
