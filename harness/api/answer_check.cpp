@@ -5,11 +5,13 @@
 #include <algorithm>
 #include <set>
 
+#include "checkers/labels.hpp"
 #include "checkers/outcome.hpp"
 #include "checkers/starvation.hpp"
 #include "harness/api/call_op.hpp"
 #include "harness/api/names.hpp"
 #include "harness/core/api_driver.hpp"
+#include "harness/core/node.hpp"
 #include "harness/core/tools/trimmed.hpp"
 #include "harness/core/tools/utf8.hpp"
 
@@ -27,6 +29,33 @@ std::string request_of(const Anomaly& anomaly) {
   return anomaly.call + (anomaly.arguments == "{}" ? "" : " " + anomaly.arguments);
 }
 
+// Returns a line for each answer, and one that marks where the second differs from the first.
+std::string both_answers(const Anomaly& anomaly) {
+  const auto value_of = [&anomaly](const Sighting& seen) {
+    return printable(anomaly.path == "status" ? seen.answer : seen.value);
+  };
+  const auto line_of = [&](const Sighting& seen) {
+    return printable(fmt::format("  {:>8.3f} s  {}  {} = ", to_seconds(seen.time), seen.node,
+                                 anomaly.path.empty() ? "answer" : anomaly.pointer));
+  };
+  const std::string first = value_of(anomaly.first);
+  const std::string second = value_of(anomaly.second);
+  const auto [in_first, begin] = std::ranges::mismatch(first, second);
+  const auto end = std::mismatch(first.rbegin(), std::reverse_iterator(in_first), second.rbegin(),
+                                 std::reverse_iterator(begin))
+                       .second.base();
+  const auto columns = [](const std::string& text) {
+    const auto begins_character = [](char c) {
+      return (static_cast<unsigned>(c) & 0xC0U) != 0x80U;
+    };
+    return static_cast<std::size_t>(std::ranges::count_if(text, begins_character));
+  };
+  return fmt::format("{}{}\n{}{}\n{:{}}{}\n", line_of(anomaly.first), first,
+                     line_of(anomaly.second), second, "",
+                     columns(line_of(anomaly.second).append(second.begin(), begin)),
+                     std::string(std::max<std::size_t>(columns({begin, end}), 1), '^'));
+}
+
 std::string details_of(const Outcome& outcome) {
   constexpr std::size_t kMaxShown = 20;
   std::string text;
@@ -36,12 +65,7 @@ std::string details_of(const Outcome& outcome) {
     if (one.kind != kDifferentAnswers) continue;
     if (std::exchange(request, request_of(one)) != request_of(one))
       text += fmt::format("The answers to {} differ:\n", printable(request));
-    for (const Sighting& seen : {one.first, one.second}) {
-      text += printable(fmt::format("  {:>8.3f} s  {}  {} = {}", to_seconds(seen.time), seen.node,
-                                    one.path.empty() ? "answer" : one.pointer,
-                                    one.path == "status" ? seen.answer : seen.value)) +
-              "\n";
-    }
+    text += both_answers(one);
   }
   if (text.empty())
     return "If the call may block by design, add it to 'waits' in the target's 'api'.\n";
@@ -51,17 +75,19 @@ std::string details_of(const Outcome& outcome) {
          "with gossip or retries, raise 'settle'.\n";
 }
 
-std::string last_calls_before(const History& history, std::size_t event) {
+// `nodes` is 0 if clients have no nodes of their own.
+std::string last_calls_before(const History& history, std::size_t event, int nodes) {
   constexpr int kMaxShown = 8;
   std::string text;
   for (int shown = 0; shown < kMaxShown && event-- > 0;) {
     const Op& op = history[event];
     const auto call = op.f == kApiCall && op.type != OpType::invoke ? CallOp::of(op) : std::nullopt;
     if (!call) continue;
-    text.insert(0,
-                fmt::format("  {:>8.3f} s  {} -> {}\n", to_seconds(op.time),
-                            excerpt_from(call->name + " " + json_text(call->arguments)),
-                            excerpt_from(call->status.empty() ? op.error.name() : call->status)));
+    text.insert(
+        0, fmt::format("  {:>8.3f} s  {}{} -> {}\n", to_seconds(op.time),
+                       nodes > 0 ? node_name(static_cast<NodeId>(op.process % nodes)) + "  " : "",
+                       excerpt_from(call->name + " " + json_text(call->arguments)),
+                       excerpt_from(call->status.empty() ? op.error.name() : call->status)));
     ++shown;
   }
   return text.empty() ? text : "The last calls were:\n" + text + "\n";
@@ -88,7 +114,7 @@ class AnswerCheck final : public Checker {
 
   std::string name() const override { return kApiWorkload; }
 
-  Report check(const History& history, const Watch& /*watch*/) const override {
+  Report check(const History& history, const Watch& watch) const override {
     Report report{.checker = name(), .verdict = Verdict::valid};
     std::int64_t answers = 0;
     std::map<std::string, std::int64_t> occasions;
@@ -114,7 +140,7 @@ class AnswerCheck final : public Checker {
       for (const auto& [field, reason] : outcome->noise)
         noise.push_back(Value::List{field, reason});
       if (!outcome->anomalies.empty() && report.findings.empty())
-        judge(history, i, *outcome, report);
+        judge(history, i, *outcome, watch, report);
     }
     std::map<std::string, CallCount> counts = count_calls(history);
     counts.insert(unsent_.begin(), unsent_.end());
@@ -138,7 +164,7 @@ class AnswerCheck final : public Checker {
 
  private:
   static void judge(const History& history, std::size_t event, const Outcome& outcome,
-                    Report& report) {
+                    const Watch& watch, Report& report) {
     std::vector<Finding> findings;
     for (const Anomaly& one : distinct_among(outcome.anomalies)) {
       const std::string reason = describe(one);
@@ -148,7 +174,8 @@ class AnswerCheck final : public Checker {
           {one.kind, reason, printable(one.field()), {event}, {one.second.node}, one.second.time});
     }
     set_invalid(report, std::move(findings));
-    report.text = last_calls_before(history, event) + details_of(outcome);
+    const int nodes = watch.labels != nullptr ? watch.labels->nodes : 0;
+    report.text = last_calls_before(history, event, nodes) + details_of(outcome);
   }
 
   std::map<std::string, CallCount> unsent_;

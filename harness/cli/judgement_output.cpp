@@ -4,6 +4,7 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <cstdlib>
 #include <fstream>
 #include <nlohmann/json.hpp>
 
@@ -17,9 +18,25 @@
 #include "harness/report/content/report_json.hpp"
 #include "harness/report/failure_story.hpp"
 #include "harness/verdict/protocol.hpp"
+#include "harness/verdict/steps.hpp"
 
 namespace faultline::cli {
 namespace {
+
+bool& verbose_flag() {
+  static bool is_given = false;
+  return is_given;
+}
+
+// The player marks a line with kWarning if a step has tested less than it says.
+void print_warnings(const RunDirectory& run) {
+  constexpr std::string_view kWarning = "WARNING: ";
+  std::ifstream file(run.file(kStepsFile));
+  for (std::string line; std::getline(file, line);) {
+    if (const std::size_t begin = line.find(kWarning); begin != std::string::npos)
+      fmt::print("note: {}\n", printable(line.substr(begin + kWarning.size())));
+  }
+}
 
 void print_steps(const RunDirectory& run) {
   constexpr std::size_t kMaxLines = 60;
@@ -47,10 +64,8 @@ void print_requirements(const Judgement& judgement) {
   }
 }
 
-void print_known_bugs(const Judgement& judgement, const TestPlan& plan) {
+void print_known_bugs(const Judgement& judgement) {
   const Report& report = judgement.report;
-  const std::string why = report.verdict == Verdict::invalid ? caution(plan) : "";
-  if (!why.empty()) fmt::print("  {}\n", why);
   for (const BugMatch& bug : judgement.known_bugs.named) {
     const bool is_other = report.findings.empty() || bug.kind != report.findings.front().kind;
     fmt::print("  bug      {}{}\n           {}{}\n",
@@ -59,14 +74,32 @@ void print_known_bugs(const Judgement& judgement, const TestPlan& plan) {
   }
 }
 
-// A run that repeats exactly can be looked into, and tried in other ways.
-void print_next_steps(const TestPlan& plan, const RunDirectory& run) {
-  if (!plan.is_in_virtual_time()) return;
-  const std::string place = shell_word(run.path().string());
-  if (plan.failed_with.empty()) fmt::print("  shrink   {}\n", own_command("shrink " + place));
-  if (traits_of(plan.environment).emulates_kernel)
-    fmt::print("  debug    {}\n", own_command("debug " + place));
-  fmt::print("  explain  {}\n", own_command("explain " + place));
+// Returns the commands that look into a failure, with their names. The most useful one is first. A
+// run that repeats exactly can be looked into, and tried in other ways.
+std::vector<std::pair<const char*, std::string>> next_commands(const TestPlan& plan,
+                                                               const RunDirectory& run) {
+  std::vector<std::pair<const char*, std::string>> all;
+  const auto add = [&](const char* name) {
+    all.emplace_back(name,
+                     own_command(fmt::format("{} {}", name, shell_word(run.path().string()))));
+  };
+  if (!plan.is_in_virtual_time()) return all;
+  if (plan.failed_with.empty()) add("shrink");
+  if (traits_of(plan.environment).emulates_kernel) add("debug");
+  add("explain");
+  return all;
+}
+
+// Prints the report, and the one command that helps most.
+void print_way_on(const Judgement& judgement, const TestPlan& plan, const RunDirectory& run) {
+  const Verdict verdict = judgement.report.verdict;
+  if (std::filesystem::exists(run.file(kReportFile)))
+    fmt::print("  report   {}\n", run.file(kReportFile).string());
+  if (verdict == Verdict::valid && judgement.meets_requirements()) return;
+  const auto next = next_commands(plan, run);
+  if (verdict == Verdict::invalid && !next.empty() && !is_verbose())
+    return fmt::print("  {:<8} {}\n", next.front().first, next.front().second);
+  fmt::print("  repeat   {}\n", repeat_command(plan, run));
 }
 
 // Results and known failures call the check of Maelstrom's own protocol `protocol`, too. Under that
@@ -77,15 +110,49 @@ std::string_view shown_name_of(const Report& check, const TestPlan& plan) {
   return is_of_maelstrom ? std::string_view("stdio") : check.checker;
 }
 
-}  // namespace
+// Returns what the verdict says nothing about.
+std::vector<std::string> untested_in(const Report& report, const TestPlan& plan) {
+  std::vector<std::string> all;
+  for (const Report& part : report.parts) {
+    if (part.verdict == Verdict::unknown && report.verdict != Verdict::unknown &&
+        !is_beside_the_point(report.verdict, part.checker, part.verdict))
+      all.push_back(fmt::format("the check {} has no verdict", shown_name_of(part, plan)));
+  }
+  if (!text_of_unreached(report).empty()) all.push_back(text_of_unreached(report));
+  for (const auto& [rules, limit] : rule_coverage_of(report).limits)
+    all.push_back(printable(rules));
+  return all;
+}
 
-void print_judgement(const Judgement& judgement, const TestPlan& plan, const RunDirectory& run) {
+void print_errors(const Report& report) {
+  const std::string errors = errors_text(to_json(report).value("parts", Json::array()));
+  if (!errors.empty()) fmt::print("  {:<14} {}\n", "errors", errors);
+}
+
+// Names the checks that have decided the verdict. The verdict's own line has the first reason.
+void print_checks_briefly(const Judgement& judgement, const TestPlan& plan) {
   const Report& report = judgement.report;
-  const std::string story = report.verdict == Verdict::invalid ? stored_story(run.path()) : "";
-  // The steps of a walk matter only if one of them has not happened.
-  if (plan.has_steps() && (!plan.is_walk() || report.verdict == Verdict::unknown)) print_steps(run);
-  const std::string text = evidence_beside(story, report);
-  if (!text.empty()) fmt::print("\n{}\n", text);
+  std::vector<std::string_view> passed;
+  for (const Report& part : report.parts) {
+    if (part.verdict != report.verdict) continue;
+    const bool is_said = part.reason == report.reason;
+    if (report.verdict != Verdict::valid) {
+      fmt::print("  {:<14} {}{}\n", shown_name_of(part, plan), to_string(part.verdict),
+                 is_said ? "" : "  " + part.reason);
+    } else if (part.checker != "complete" && part.checker != "stats") {  // These check the test.
+      passed.push_back(shown_name_of(part, plan));
+    }
+  }
+  if (report.verdict == Verdict::unknown) print_errors(report);
+  if (!passed.empty()) fmt::print("passed the checks: {}\n", fmt::join(passed, ", "));
+  if (const std::vector<std::string> untested = untested_in(report, plan); !untested.empty())
+    fmt::print("not judged: {}\n", fmt::join(untested, "; "));
+  print_avoided(plan);
+  for (const std::string& note : judgement.notes) fmt::print("note: {}\n", note);
+}
+
+void print_checks(const Judgement& judgement, const TestPlan& plan) {
+  const Report& report = judgement.report;
   for (const std::string& note : judgement.notes) fmt::print("note: {}\n", note);
   const auto is_beside = [&](const Report& part) {
     return is_beside_the_point(report.verdict, part.checker, part.verdict);
@@ -102,12 +169,12 @@ void print_judgement(const Judgement& judgement, const TestPlan& plan, const Run
       fmt::print("  {:<14} {:<8} {}\n", shown_name_of(part, plan), verdict, part.reason);
     }
   }
-  const std::string errors = errors_text(to_json(report).value("parts", Json::array()));
-  if (!errors.empty()) fmt::print("  {:<14} {}\n", "errors", errors);
-  if (!story.empty()) fmt::print("\n{}", story);
-  fmt::print("\n{}\n", verdict_line(report.verdict, report.reason));
-  print_requirements(judgement);
-  print_known_bugs(judgement, plan);
+  print_errors(report);
+}
+
+void print_files_and_commands(const Judgement& judgement, const TestPlan& plan,
+                              const RunDirectory& run) {
+  const Report& report = judgement.report;
   fmt::print("  history  {}\n", run.file(kHistoryFile).string());
   if (judgement.unsaved.empty()) {
     fmt::print("  results  {}\n", run.file(kResultsFile).string());
@@ -120,17 +187,59 @@ void print_judgement(const Judgement& judgement, const TestPlan& plan, const Run
   fmt::print("  repeat   {}\n", repeat_command(plan, run));
   if (judgement.proved)
     fmt::print("  verify   {}\n", own_command("verify " + shell_word(run.path().string())));
-  if (report.verdict == Verdict::invalid) print_next_steps(plan, run);
+  if (report.verdict != Verdict::invalid) return;
+  for (const auto& [name, command] : next_commands(plan, run))
+    fmt::print("  {:<8} {}\n", name, command);
+}
+
+}  // namespace
+
+void add_verbose_option(Command& command) {
+  command.add_flag("--verbose", verbose_flag(), "print all steps, checks, notes and files of a run")
+      .group = kOutputOptions;
+}
+
+bool is_verbose() {
+  const char* const variable = std::getenv("FAULTLINE_VERBOSE");
+  return verbose_flag() || (variable != nullptr && *variable != '\0' && *variable != '0');
+}
+
+void print_avoided(const TestPlan& plan) {
+  if (plan.avoided.empty() || plan.avoided.front() == "none") return;
+  fmt::print("avoided: {}\n", printable(fmt::format("{}", fmt::join(plan.avoided, ", "))));
+}
+
+void print_judgement(const Judgement& judgement, const TestPlan& plan, const RunDirectory& run) {
+  const Report& report = judgement.report;
+  const std::string story = report.verdict == Verdict::invalid ? stored_story(run.path()) : "";
+  // The steps matter most if one of them has not happened.
+  if (plan.has_steps() &&
+      ((is_verbose() && !plan.is_walk()) || report.verdict == Verdict::unknown)) {
+    print_steps(run);
+  } else if (report.verdict == Verdict::valid) {
+    print_warnings(run);
+  }
+  const std::string text = evidence_beside(story, report);
+  if (!text.empty()) fmt::print("\n{}\n", text);
+  is_verbose() ? print_checks(judgement, plan) : print_checks_briefly(judgement, plan);
+  const std::string why = report.verdict == Verdict::invalid ? caution(plan) : "";
+  if (!why.empty() && !is_verbose()) fmt::print("note: {}\n", why);
+  if (!story.empty()) fmt::print("\n{}", story);
+  fmt::print("\n{}\n", verdict_line(report.verdict, report.reason));
+  print_requirements(judgement);
+  if (!why.empty() && is_verbose()) fmt::print("  {}\n", why);
+  print_known_bugs(judgement);
+  is_verbose() ? print_files_and_commands(judgement, plan, run)
+               : print_way_on(judgement, plan, run);
 }
 
 void print_story(const Judgement& judgement, const TestPlan& plan, const RunDirectory& run) {
   const std::string story = stored_story(run.path());
   fmt::print("{}\n", story.empty() ? brief_evidence(judgement.report) : story);
   print_requirements(judgement);
-  print_known_bugs(judgement, plan);
-  if (std::filesystem::exists(run.file(kReportFile)))
-    fmt::print("  report   {}\n", run.file(kReportFile).string());
-  fmt::print("  repeat   {}\n", repeat_command(plan, run));
+  if (const std::string why = caution(plan); !why.empty()) fmt::print("  {}\n", why);
+  print_known_bugs(judgement);
+  print_way_on(judgement, plan, run);
 }
 
 void print_briefly(const Judgement& judgement, const RunDirectory& run) {

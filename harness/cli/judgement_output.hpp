@@ -1,12 +1,20 @@
 // Shows the judgement of a run on the terminal. For the main thread.
 #pragma once
 
+#include "harness/cli/command.hpp"
 #include "harness/session/judge.hpp"
 
 namespace faultline::cli {
 
-// The end of a run as a person reads it, on standard output: evidence, verdict, reason, paths, and
-// the command that repeats it.
+// Adds --verbose to a command that prints judgements. FAULTLINE_VERBOSE=1 does the same.
+void add_verbose_option(Command& command);
+bool is_verbose();
+
+// Prints a line if the plan has --avoid, since a verdict says nothing about that.
+void print_avoided(const TestPlan& plan);
+
+// Prints the end of a run on standard output: what was not tested, the evidence, the story, the
+// verdict, the report, and the next command. --verbose adds all checks, notes, files and commands.
 void print_judgement(const Judgement& judgement, const TestPlan& plan, const RunDirectory& run);
 
 // Prints only the story of an invalid run, or its evidence if it has none, and the next commands.

@@ -98,7 +98,8 @@ int run(int argc, char** argv, void (*add_commands)(Command& program)) {
       "internal\nerror, nodes that do not start, or a disk that cannot be written."};
   add_commands(program);
   group_commands(program);
-  program.common = {"new-target", "doctor", "test", "campaign", "serve", "shrink", "run", "check"};
+  program.common = {"new-target", "doctor",   "test",    "campaign", "run",    "check",
+                    "shrink",     "messages", "explain", "debug",    "replay", "serve"};
   add_exit_codes(program);
   program.examples = {{"test", "test the built-in Raft while faults are injected"},
                       {"test --bug stale-read", "the same with a known bug, and see it found"},

@@ -9,6 +9,8 @@
 #include "harness/cli/judgement_output.hpp"
 #include "harness/core/tools/standard_output.hpp"
 #include "harness/report/content/report_json.hpp"
+#include "harness/session/second_run.hpp"
+#include "harness/session/virtual_stop.hpp"
 
 namespace faultline::cli {
 
@@ -17,7 +19,9 @@ void ReplayOutput::say(const std::string& line) const {
 }
 
 void ReplayOutput::show(const StoredRun& done, const TestPlan* plan) const {
-  if (!json_) print_judgement(done.judgement, plan != nullptr ? *plan : recorded_.plan, done.run);
+  const TestPlan& its = plan != nullptr ? *plan : recorded_.plan;
+  if (virtual_stop() == kNever) add_messages_to_report(done, its);  // It would stop again.
+  if (!json_) print_judgement(done.judgement, its, done.run);
 }
 
 void ReplayOutput::add(const StoredRun& done, const TestPlan* plan) {

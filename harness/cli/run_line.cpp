@@ -20,17 +20,17 @@ std::string remark_on_exits(const StoredRun& done) {
                      done.run.file(done.tally.dead_node + ".log").string());
 }
 
-// "2 more did nothing, 3 leader changes, 1 node exited unexpectedly (...), ", as far as there is
-// something to say.
+// "2 more did nothing, 3 leader changes seen, 1 node exited unexpectedly (...), ", as far as there
+// is something to say.
 std::string news(const StoredRun& done) {
   const Tally& tally = done.tally;
   std::string text;
   std::int64_t idle = 0;
   for (const auto& [kind, count] : done.judgement.idle_faults) idle += count;
   if (idle > 0) text += fmt::format("{} more did nothing, ", idle);
-  if (tally.leaders > 0) {
+  if (tally.are_leaders_watched && tally.leaders > 1) {
     const auto changes = static_cast<std::size_t>(tally.leaders - 1);
-    text += fmt::format("{}, ", counted(changes, "leader change"));
+    text += fmt::format("{} seen, ", counted(changes, "leader change"));
   }
   if (tally.deaths > 0) {
     const auto deaths = static_cast<std::size_t>(tally.deaths);
@@ -46,8 +46,8 @@ std::string run_line(const StoredRun& done) {
   const Tally& tally = done.tally;
   const std::string kinds = injected_faults_text(done.judgement.report);
   return fmt::format(
-      "{} ops (ok {}, fail {}, info {}), {}{}, {}{:.2f} s", tally.total(), tally.ok, tally.fail,
-      tally.info, counted(static_cast<std::size_t>(tally.faults()), "fault"),
+      "{} ops (ok {}, failed {}, unknown {}), {}{}, {}{:.2f} s", tally.total(), tally.ok,
+      tally.fail, tally.info, counted(static_cast<std::size_t>(tally.faults()), "fault"),
       kinds.empty() ? "" : fmt::format(" ({})", kinds), news(done), done.wall_seconds);
 }
 

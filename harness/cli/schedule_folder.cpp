@@ -28,6 +28,7 @@
 #include "harness/report/content/report_json.hpp"
 #include "harness/search/sources/series.hpp"
 #include "harness/session/judge.hpp"
+#include "harness/session/second_run.hpp"
 #include "harness/verdict/protocol.hpp"
 #include "harness/verdict/steps.hpp"
 
@@ -117,7 +118,7 @@ class ScheduleFolder {
       if (runner_.is_stopped()) break;
       run(test);
     }
-    for (const NamedTest& test : skipped_) print_row(test.name, "skipped", test.why_skipped);
+    print_skipped();
     print_failures();
     if (tally_.runs() < tests_.size()) runner_.require_space(tally_.verdict());
     tally_.missing = tests_.size() - tally_.runs();
@@ -142,6 +143,16 @@ class ScheduleFolder {
     std::vector<NamedTest> skipped(first, tests_.end());
     tests_.erase(first, tests_.end());
     return skipped;
+  }
+
+  void print_skipped() const {
+    constexpr std::size_t kMaxRows = 3;
+    if (is_verbose() || skipped_.size() <= kMaxRows) {
+      for (const NamedTest& test : skipped_) print_row(test.name, "skipped", test.why_skipped);
+      return;
+    }
+    print_row(fmt::format("{} others", skipped_.size()), "skipped",
+              "they need what this test lacks; --verbose says what");
   }
 
   // Each row of the catalogue has its reason, so only the first violation is told in full.
@@ -252,6 +263,8 @@ class ScheduleFolder {
     const RunFailures failures = failures_of(plan, done.judgement.report);
     const bool is_known =
         accepted_.accept(subject_of(plan.target, plan.workload), verdict, failures);
+    if (verdict == Verdict::invalid && !is_known && !std::exchange(has_traced_, true))
+      add_messages_to_report(done, plan);
     if (options_.json) {
       fmt::print("{}\n", dump_line(results_json(done.judgement, plan, done.run)));
     } else if (!is_catalogue_) {
@@ -308,6 +321,7 @@ class ScheduleFolder {
     if (!skipped_.empty()) reason += fmt::format("; {} more skipped", skipped_.size());
     if (options_.json) return reason;
     if (is_catalogue_) print_situations();
+    print_avoided(options_.request.values);
     fmt::print("{}\n{}\n", rules_.paragraph(), verdict_line(tally_.verdict(), reason));
     return reason;
   }
@@ -320,7 +334,8 @@ class ScheduleFolder {
     }
     fmt::print("\nsituations of the protocol: {} of {} were reached\n",
                situations_.size() - missed.size(), situations_.size());
-    if (!missed.empty()) fmt::print("  never reached: {}\n", fmt::join(missed, ", "));
+    if (!missed.empty() && is_verbose())
+      fmt::print("  never reached: {}\n", fmt::join(missed, ", "));
   }
 
   const ScheduleFolderOptions& options_;
@@ -329,6 +344,7 @@ class ScheduleFolder {
   const std::vector<NamedTest> skipped_;
   std::vector<ScheduleRuns> failures_;  // These are printed below the table of the catalogue.
   bool has_shown_violation_ = false;
+  bool has_traced_ = false;  // Only the first violation is repeated for its messages.
   RunTally tally_;  // It counts whole tests, except that `broken` counts single runs.
   std::vector<std::pair<Verdict, std::string>> failed_;  // files
   std::vector<RunResult> runs_;

@@ -14,9 +14,9 @@
 namespace faultline::cli {
 namespace {
 
-std::string nodes_and_processes(const TestPlan& plan) {
+std::string nodes_and_clients(const TestPlan& plan) {
   return fmt::format("{}, {}", counted(static_cast<std::size_t>(plan.nodes), "node"),
-                     counted(static_cast<std::size_t>(plan.concurrency), "process"));
+                     counted(static_cast<std::size_t>(plan.concurrency), "client process"));
 }
 
 std::string faults(const TestPlan& plan) {
@@ -47,13 +47,13 @@ void print_heading(const TestPlan& plan, bool drawn, bool alone, bool random_fau
              plan.environment, plan.workload_and_level());
   const std::string limit = seconds_text(plan.time_limit);
   if (plan.is_walk()) {
-    fmt::print("{}, {}\n", nodes_and_processes(plan), walk_of(plan));
+    fmt::print("{}, {}\n", nodes_and_clients(plan), walk_of(plan));
   } else if (plan.has_steps()) {
-    fmt::print("{}, scenario {}\n", nodes_and_processes(plan), printable(plan.scenario_name));
+    fmt::print("{}, scenario {}\n", nodes_and_clients(plan), printable(plan.scenario_name));
   } else if (drawn && !alone) {
     fmt::print("{} s; options that are not given are random, by the seed\n", limit);
   } else {
-    fmt::print("{}, faults {}, {} s\n", nodes_and_processes(plan),
+    fmt::print("{}, faults {}, {} s\n", nodes_and_clients(plan),
                random_faults && !alone ? "random, by the seed" : faults(plan), limit);
   }
   if (drawn && alone) fmt::print("random, by the seed: {}\n", load(plan));
@@ -61,8 +61,8 @@ void print_heading(const TestPlan& plan, bool drawn, bool alone, bool random_fau
 
 void print_varied_run(const TestPlan& plan) {
   if (plan.is_walk())
-    return fmt::print("{}, {}, {}\n", plan.workload, nodes_and_processes(plan), walk_of(plan));
-  fmt::print("{}, {}, faults {}{}, {} ops/s{}, {} s\n", plan.workload, nodes_and_processes(plan),
+    return fmt::print("{}, {}, {}\n", plan.workload, nodes_and_clients(plan), walk_of(plan));
+  fmt::print("{}, {}, faults {}{}, {} ops/s{}, {} s\n", plan.workload, nodes_and_clients(plan),
              faults(plan), plan.sequences > 0 ? " in sequences" : "", plan.rate,
              plan.burst > 0 ? " in bursts" : "", seconds_text(plan.time_limit));
 }
@@ -71,7 +71,7 @@ void print_run(const ScheduleRuns& runs, bool drawn, bool alone, bool is_brief) 
   const auto& [plan, done, count, planned, seconds, was_cut_short] = runs;
   const Judgement& judgement = done.judgement;
   if (drawn && !alone) {
-    fmt::print("{}, faults {}, {}\n  ", nodes_and_processes(plan), faults(plan), load(plan));
+    fmt::print("{}, faults {}, {}\n  ", nodes_and_clients(plan), faults(plan), load(plan));
   }
   if (planned > 1) fmt::print("{}, the last: ", runs_text(runs));
   fmt::print("seed {}: {}", plan.seed, run_line(done));

@@ -12,6 +12,7 @@
 #include <string_view>
 #include <utility>
 
+#include "harness/cli/judgement_output.hpp"
 #include "harness/cli/run_series.hpp"
 #include "harness/cli/schedule_folder.hpp"
 #include "harness/cli/test_output.hpp"
@@ -30,6 +31,7 @@
 #include "harness/search/sources/seed_search.hpp"
 #include "harness/search/sources/series.hpp"
 #include "harness/session/judge.hpp"
+#include "harness/session/second_run.hpp"
 #include "harness/session/single_run.hpp"
 #include "harness/verdict/protocol.hpp"
 
@@ -178,6 +180,7 @@ class TestRuns {
     print_steerings(search_.steerings());
     fmt::print("{}", rules_.paragraph());
     print_costs(runner_);
+    print_avoided(wanted_.plan);
     series_.print_verdict();
     if (last_) series_.print_places(*last_, command_of_series());
   }
@@ -202,6 +205,7 @@ class TestRuns {
         accepted_.accept(subject_of(test.plan.target, test.plan.workload), verdict, failures);
     record_rate(test, failures);
     const bool has_failed = verdict == Verdict::invalid && !is_known;
+    if (has_failed && !has_shown_violation_) add_messages_to_report(test.decisive, test.plan);
     rules_.add(rule_coverage_of(judgement.report));
     series_.add(test.plan.seed, judgement, is_known);
     if (files_.wanted()) {
@@ -213,8 +217,8 @@ class TestRuns {
     } else {
       if (is_varied_series()) print_varied_run(test.plan);
       print_run(test, is_drawn(test.plan, options_), count_ == 1, has_shown_violation_);
-      has_shown_violation_ |= has_failed;
     }
+    has_shown_violation_ |= has_failed;
     flush_output();
     accepted_.print_run(failures, options_.json ? stderr : stdout);
     last_ = test.decisive.run;

@@ -46,7 +46,8 @@ std::vector<MissingAbility> missing_abilities(const std::string& name) {
   const auto is_program = [](const auto& client) { return !client.program.empty(); };
   const bool has_leader = asks_for(*file, &folder::Role::leader);
   if (target.nodes != 1) {
-    unless(has_leader || file->protocol, "leader", "bugs in elections and failovers");
+    unless(has_leader || file->protocol, "leader",
+           "if it has one, bugs in elections and failovers");
     unless(!has_leader || std::ranges::any_of(file->roles, has_term), "leader.term",
            "a node that forgets its term");
     unless(file->protocol.has_value(), "protocol",

@@ -98,14 +98,12 @@ std::vector<local::Finding> protocol_suggestions(const MessageTally& tally) {
              R"("protocol": "paxos",)",
              "", false}};
   }
-  std::vector<local::Finding> findings{summary_of(tally)};
-  local::Finding& summary = findings.front();
+  local::Finding summary = summary_of(tally);
   summary.needed = false;
   summary.remedy = R"(if this is Raft, add "protocol": {"name": "raft", ...} with a mapping)";
   if (summary.works)
     summary.detail += R"(; to check the rules, add this line to target.json: "protocol": "raft",)";
-  add_kinds(tally, findings);
-  return findings;
+  return {summary};
 }
 
 }  // namespace faultline::doctor

@@ -29,6 +29,9 @@ bool can_reseed(const TestPlan& plan);
 // the powers and enough nodes, and the settings that do not change what is promised. Returns an
 // empty pool if the plan names something unknown.
 Pool pool_for(const TestPlan& plan);
+// Returns the pool's `settings`. A scenario draws fewer of them than other runs do.
+std::vector<std::vector<std::string>> drawn_settings_of(const TargetEntry& target,
+                                                        const TestPlan& plan);
 
 // Returns the checker of the plan's workload.
 Result<std::unique_ptr<Checker>> checker_of(const TestPlan& plan);

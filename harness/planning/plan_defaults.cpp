@@ -97,6 +97,7 @@ const Pool& pool_of_cluster(const TestPlan& plan, const TargetEntry& target) {
         (target.recovery_bound && target.recovery_bound(cluster) > cluster.recovery_bound);
     known = {std::move(cluster), target.file, std::move(pool)};
   }
+  known.pool.settings = drawn_settings_of(target, plan);  // They depend on the kind of run.
   return known.pool;
 }
 

@@ -21,7 +21,6 @@
 #include "nemeses/victims.hpp"
 
 namespace faultline {
-namespace {
 
 std::vector<std::vector<std::string>> drawn_settings_of(const TargetEntry& target,
                                                         const TestPlan& plan) {
@@ -35,8 +34,6 @@ std::vector<std::vector<std::string>> drawn_settings_of(const TargetEntry& targe
   }
   return all;
 }
-
-}  // namespace
 
 // Our own programs give their messages in the neutral form only in the simulator.
 bool has_readable_protocol(const TargetEntry& target, const TestPlan& plan) {

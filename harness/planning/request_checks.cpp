@@ -4,6 +4,7 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <array>
 #include <utility>
 
 #include "harness/core/avoided.hpp"
@@ -54,6 +55,9 @@ void check_bugs(const TestPlan& plan, const TargetEntry& target) {
   }
 }
 
+// A sweep has these faults besides those of the nemesis `point`.
+constexpr std::array kAvoidedInSweeps{"point:kill-before", "point:cut", "point:stop", "point:hold"};
+
 // Returns whether --avoid takes the name, whichever nemeses there are.
 bool is_avoidable(const std::string& name, const TargetEntry& target) {
   const auto names_it = [&name](PointFault fault) { return avoided_name(fault.effect) == name; };
@@ -66,7 +70,9 @@ bool is_avoidable(const std::string& name, const TargetEntry& target) {
     return name != kAvoidedNodes &&
            name.find_first_not_of("0123456789", kAvoidedNodes.size()) == std::string::npos;
   }
-  return name == kAvoidedLoss || is_file || std::ranges::any_of(all_point_faults(), names_it) ||
+  const bool is_of_sweep = std::ranges::count(kAvoidedInSweeps, name) > 0;
+  return name == kAvoidedLoss || is_file || is_of_sweep ||
+         std::ranges::any_of(all_point_faults(), names_it) ||
          Settings::parse(target.name, target.settings, std::span(&name, 1)).has_value();
 }
 

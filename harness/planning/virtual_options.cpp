@@ -76,6 +76,8 @@ Result<void> check_options_of_virtual_time(const TestPlan& plan) {
   }
   if (plan.switches != 0 && !traits_of(plan.environment).emulates_kernel)
     return Error{"--switches: threads can be switched only in --env virtual"};
+  if (plan.syscall_limit != 0 && !traits_of(plan.environment).emulates_kernel)
+    return Error{"--syscall-limit: system calls can be counted only in --env virtual"};
   if (plan.trace && !plan.is_in_virtual_time()) {
     return Error{
         fmt::format("--trace: messages are traced only in virtual time; in {} use --capture",

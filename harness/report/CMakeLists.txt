@@ -21,6 +21,7 @@ set(FAULTLINE_PAGE_SCRIPTS
   recovery.js
   evidence.js
   space_time.js
+  moment.js
   explanation.js
   points.js
   main.js)
@@ -48,17 +49,18 @@ set(embed ${PROJECT_SOURCE_DIR}/cmake/embed.cmake)
 add_custom_command(OUTPUT ${FAULTLINE_PAGE_SOURCES}
   COMMAND ${CMAKE_COMMAND} -DOUTPUT=${FAULTLINE_PAGE_SOURCES} -DNAMESPACE=faultline::page -DSTRIP=ON
     "-DTEXTS=kSkeleton=${page}/top.html+${page}/page.html;kD3=${d3}\
-;kStyle=${page}/page.css+${page}/story.css+${page}/campaign.css\
+;kStyle=${page}/page.css+${page}/story.css+${page}/moment.css+${page}/campaign.css\
 ;kScript=${scripts};kCampaignSkeleton=${page}/top.html+${page}/campaign.html\
 ;kCampaignScript=${campaign_scripts}"
     -P ${embed}
   DEPENDS ${page}/top.html ${page}/page.html ${page}/campaign.html ${page}/page.css
-    ${page}/story.css ${page}/campaign.css
+    ${page}/story.css ${page}/moment.css ${page}/campaign.css
     ${FAULTLINE_PAGE_SCRIPTS} ${FAULTLINE_CAMPAIGN_SCRIPTS} ${FAULTLINE_PAGE_D3} ${embed}
   VERBATIM)
 
 faultline_library(faultline_report COLD SOURCES
   campaign_html.cpp
+  cluster_view.cpp
   columns.cpp
   content/event_log.cpp
   content/events/log_lines.cpp

@@ -17,10 +17,9 @@ namespace {
 constexpr std::size_t kStoryIndent = 18;
 
 Json states_json(const std::vector<FailureStory::State>& states) {
-  constexpr std::array kNames{"well", "disturbed", "cut", "paused", "down"};
   Json all = Json::array();
   for (const auto& [condition, leads] : states) {
-    all.push_back({{"condition", kNames[static_cast<std::size_t>(condition)]}, {"leads", leads}});
+    all.push_back({{"condition", to_string(condition)}, {"leads", leads}});
   }
   return all;
 }
@@ -40,6 +39,11 @@ std::string step_lines(int number, const FailureStory::Step& step) {
 }
 
 }  // namespace
+
+std::string_view to_string(FailureStory::Condition condition) {
+  constexpr std::array kNames{"well", "disturbed", "cut", "paused", "down"};
+  return kNames.at(static_cast<std::size_t>(condition));
+}
 
 Json to_json(const FailureStory& story) {
   constexpr std::array kNames{"fault", "heal",    "leader", "operation",

@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <filesystem>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "harness/core/time.hpp"
@@ -35,6 +36,7 @@ struct FailureStory {
     std::size_t left_out = 0;   // So many steps before this one are not told.
     std::vector<State> before = {};  // Both have one state for each lane of the story.
     std::vector<State> after = {};
+    bool is_answered_there = false;  // The lane of an operation is not just that of its client.
   };
 
   std::string title;               // "n2 crashed"
@@ -42,6 +44,7 @@ struct FailureStory {
   std::vector<Step> steps;         // They are in order of time.
 };
 
+std::string_view to_string(FailureStory::Condition condition);
 Json to_json(const FailureStory& story);
 // Returns the title and the numbered steps. A long detail gets a line of its own.
 std::string story_text(const FailureStory& story);

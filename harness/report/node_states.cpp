@@ -3,8 +3,11 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <iterator>
 #include <map>
 #include <nlohmann/json.hpp>
+#include <optional>
+#include <tuple>
 #include <utility>
 
 #include "harness/store/json_value.hpp"
@@ -48,6 +51,7 @@ class StateReader {
     }
     open_.resize(static_cast<std::size_t>(nodes));
     commit_.resize(open_.size());
+    shown_.resize(open_.size());
   }
 
   void event(const Json& line) {
@@ -56,16 +60,27 @@ class StateReader {
       node_is(line, field<Time>(line, "at"));
     } else if (line.contains("leader")) {
       status(line, field<Time>(line, "at"));
+    } else if (line.contains("says")) {
+      says(node_of(line), line["says"], field<Time>(line, "at"));
     }
   }
 
   NodeStates finish() && {
     for (NodeId node = 0; std::cmp_less(node, open_.size()); ++node) close_all(node, kNever);
+    if (!has_status_) std::ranges::copy(shown_leaders_, std::back_inserter(states_.stretches));
     std::ranges::stable_sort(states_.stretches, {}, &NodeStates::Stretch::begin);
     return std::move(states_);
   }
 
  private:
+  // What the messages of one node have shown.
+  struct Shown {
+    NodeStates::Progress progress;
+    std::int64_t term = -1;                  // of its latest message
+    std::optional<NodeStates::Stretch> led;  // Its end is the time of the latest append.
+    Duration pause = 0;                      // the longest one between two appends
+  };
+
   NodeId node_of(const Json& line) const {
     const auto node = field<NodeId>(line, "node");
     if (node < 0 || std::cmp_greater_equal(node, open_.size())) {
@@ -80,6 +95,7 @@ class StateReader {
     if (state == "down") {
       close_all(node, at);
       commit_[static_cast<std::size_t>(node)] = 0;
+      note({node, at});
       open(node, NodeStates::Phase::down, at);
     } else if (state == "up") {
       close_all(node, at);
@@ -108,6 +124,40 @@ class StateReader {
     std::uint64_t& known = commit_[static_cast<std::size_t>(node)];
     if (index > known) states_.commits.push_back({node, at, index});
     known = index;
+    has_status_ = true;
+    const Shown& shown = shown_[static_cast<std::size_t>(node)];
+    note({node, at, static_cast<std::int64_t>(term),
+          std::cmp_equal(shown.term, term) ? shown.progress.log : -1,
+          static_cast<std::int64_t>(index)});
+  }
+
+  void says(NodeId node, const Json& said, Time at) {
+    Shown& shown = shown_[static_cast<std::size_t>(node)];
+    const auto term = shown.term = field<std::int64_t>(said, "term");
+    if (shown.led && std::cmp_not_equal(shown.led->term, term)) end_leading(shown, at);
+    if (field<bool>(said, "leads")) {
+      if (!shown.led)
+        shown.led = {node, NodeStates::Phase::leader, at, at, static_cast<std::uint64_t>(term)};
+      shown.pause = std::max(shown.pause, at - std::exchange(shown.led->end, at));
+    }
+    note({node, at, has_status_ ? shown.progress.term : term, field<std::int64_t>(said, "log"),
+          has_status_ ? shown.progress.commit : field<std::int64_t>(said, "commit")});
+  }
+
+  // A leader may step down without a message. So it leads only until its next heartbeat was due.
+  void end_leading(Shown& shown, Time at) {
+    constexpr Duration kMaxPause = 500 * kMillisecond;
+    if (!shown.led) return;
+    shown.led->end = std::min(at, shown.led->end + std::min(shown.pause, kMaxPause));
+    shown_leaders_.push_back(*shown.led);
+    shown.led.reset();
+    shown.pause = 0;
+  }
+
+  void note(const NodeStates::Progress& now) {
+    const auto last = std::exchange(shown_[static_cast<std::size_t>(now.node)].progress, now);
+    if (std::tie(last.term, last.log, last.commit) != std::tie(now.term, now.log, now.commit))
+      states_.progress.push_back(now);
   }
 
   void open(NodeId node, NodeStates::Phase phase, Time at, std::uint64_t term = 0) {
@@ -125,6 +175,7 @@ class StateReader {
   }
 
   void close_all(NodeId node, Time at) {
+    end_leading(shown_[static_cast<std::size_t>(node)], at);
     for (const auto phase :
          {NodeStates::Phase::leader, NodeStates::Phase::paused, NodeStates::Phase::down}) {
       close(node, phase, at);
@@ -134,6 +185,9 @@ class StateReader {
   NodeStates states_;
   std::vector<std::map<NodeStates::Phase, NodeStates::Stretch>> open_;  // by node
   std::vector<std::uint64_t> commit_;                                   // by node
+  std::vector<Shown> shown_;                                            // by node
+  std::vector<NodeStates::Stretch> shown_leaders_;
+  bool has_status_ = false;  // The nodes report who leads, so `shown_leaders_` is not used.
 };
 
 // Returns the parts of a leader's stretch in which its node was not paused.

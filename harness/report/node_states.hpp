@@ -26,9 +26,18 @@ struct NodeStates {
     Time at = 0;
     std::uint64_t index = 0;
   };
+  // What is known of a node from then on. A number is -1 if it is not known.
+  struct Progress {
+    NodeId node = 0;
+    Time at = 0;
+    std::int64_t term = -1;
+    std::int64_t log = -1;     // It has at least so many entries,
+    std::int64_t commit = -1;  // and at least so many are committed.
+  };
 
   std::vector<Stretch> stretches;  // in order of their begin; a paused node does not lead
   std::vector<Commit> commits;     // in order of time
+  std::vector<Progress> progress;  // in order of time
 };
 
 // Returns "leader", "paused" or "down".

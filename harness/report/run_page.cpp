@@ -106,7 +106,8 @@ void add_events(Json& json, const RunPage& page) {
                               {"to", time_or_null(fault.to)},
                               {"name", fault.name},
                               {"f", fault.f},
-                              {"what", fault.what}});
+                              {"what", fault.what},
+                              {"text", fault.text()}});
   }
   for (const RunPage::Mark& mark : page.marks) {
     json["marks"].push_back({{"at", mark.at}, {"name", mark.name}, {"what", mark.what}});
@@ -181,6 +182,7 @@ void add_cause(Json& json, const RunPage& page) {
   }
   json["failed_at"] = time_or_null(page.failed_at.value_or(kNever));
   json["story"] = page.story ? to_json(*page.story) : Json();
+  json["cluster"] = page.cluster ? to_json(*page.cluster) : Json();
   json["known_bugs"] = page.known_bugs;
   json["explanation"] = page.explanation ? to_json(*page.explanation) : Json();
   json["unexplained"] = {{"note", page.unexplained.note}, {"command", page.unexplained.command}};

@@ -10,6 +10,7 @@
 
 #include "harness/core/counterexample_view.hpp"
 #include "harness/core/verdict.hpp"
+#include "harness/report/cluster_view.hpp"
 #include "harness/report/explanation.hpp"
 #include "harness/report/failure_story.hpp"
 #include "harness/report/operation_table.hpp"
@@ -111,6 +112,7 @@ struct RunPage {
   // The operations of the counterexample in words, if its bars only name them.
   std::vector<CounterexampleView::Operation> whole_operations;
   std::optional<FailureStory> story;
+  std::optional<ClusterView> cluster;
   std::optional<Explanation> explanation;
   Hint unexplained;
   Json known_bugs;  // as in results.json, or null

@@ -1,5 +1,7 @@
 #include "harness/report/story_view.hpp"
 
+#include <algorithm>
+
 namespace faultline {
 
 CounterexampleView view_of_story(const CounterexampleView& view) {
@@ -11,6 +13,10 @@ CounterexampleView view_of_story(const CounterexampleView& view) {
   story.cause = view.cause;
   story.around = view.story->operations;
   story.failing = view.misfit();
+  // If there is no room for all, the wrong one is drawn, and those that began last.
+  std::ranges::sort(story.around, std::ranges::greater(), [&story](const auto& operation) {
+    return std::pair(operation.invoked == story.failing.invoked, operation.invoked);
+  });
   return story;
 }
 

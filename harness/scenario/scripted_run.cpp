@@ -98,7 +98,7 @@ class ScriptedRun final : public Director {
     for (std::size_t i = 0; i < scenario().steps.size(); ++i) {
       const Step& step = scenario().steps[i];
       if (budget.is_spent_by_faults() && may_leave_out(i)) {
-        co_await record_cut(stage_);
+        if (!is_cut_) co_await record_cut(stage_);
         continue;
       }
       faults_ += disturbs(step) ? 1 : 0;
@@ -111,6 +111,7 @@ class ScriptedRun final : public Director {
       co_await player_.await_clients();
       co_return;
     }
+    budget_.reset();  // There is nothing left to cut.
     if (trap_ != nullptr) co_await player_.await_strike(*trap_);
     co_await player_.record_unplayed(scenario());
     co_await player_.await_clients();
@@ -120,8 +121,8 @@ class ScriptedRun final : public Director {
 
   // A walk is as good as a shorter one. Other steps were asked for, so the verdict is unknown.
   Task<> record_cut(Stage& stage) {
-    if (std::exchange(is_cut_, true)) co_return;
-    player_.note("the other steps are left out, since --syscall-limit is reached");
+    if (!std::exchange(is_cut_, true))
+      player_.note("WARNING: the other steps are left out, since --syscall-limit is reached");
     if (setup_.plan.is_walk()) co_return;
     const Op missed =
         invocation(kMissedStep, Value::List{"the last steps", "--syscall-limit was reached"});

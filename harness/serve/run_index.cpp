@@ -114,6 +114,8 @@ void add_results(const dom::element& results, Json& row) {
   row["verdict"] = text_at(results, "verdict");
   row["reason"] = text_at(results, "reason");
   row["options"] = text_at(results, "options");
+  if (dom::element first; results["findings"].at(0).get(first) == simdjson::SUCCESS)
+    row["failure"] = text_at(first, "line");
   dom::array checks;
   if (results["checks"].get(checks) != simdjson::SUCCESS) return;
   for (const dom::element check : checks) {

@@ -11,6 +11,7 @@ faultline_library(faultline_session COLD SOURCES
   performance.cpp
   progress.cpp
   run_check.cpp
+  second_run.cpp
   single_run.cpp
   stop_point.cpp
   twin_file.cpp

@@ -17,6 +17,7 @@
 #include "harness/core/tools/interruption.hpp"
 #include "harness/core/tools/utf8.hpp"
 #include "harness/plan/plan.hpp"
+#include "harness/run/own_ops/cluster_waits.hpp"
 #include "harness/verdict/injected_faults.hpp"
 
 namespace faultline {
@@ -64,9 +65,11 @@ void Tally::add(const Op& op) {
   if (op.type == OpType::invoke) return;
   if (op.is_nemesis()) {
     if (const auto death = DeathMark::of(op); death && deaths++ == 0) dead_node = death->node;
-    if (op.f == f::kLeader && op.type == OpType::info) {
-      const std::string before = std::exchange(leader, LeaderMark::of(op.value).node);
-      leaders += leader != before ? 1 : 0;
+    are_leaders_watched |= op.f == f::kLeader;
+    // A mark may be older than a wait that has ended in the same instant.
+    if (const auto seen = leader_seen_by(op); seen && (op.f != f::kLeader || op.time != asked)) {
+      leaders += std::exchange(leader, seen->node) != seen->node ? 1 : 0;
+      if (op.f != f::kLeader) asked = op.time;
     }
     Properties asserted;
     asserted.see(op);
@@ -97,7 +100,7 @@ LiveLine::LiveLine()
 void LiveLine::show(const std::function<std::string()>& text) {
   const Clock::time_point now = Clock::now();
   if (now < next_) return;
-  next_ = now + (is_terminal_ ? 100ms : 5000ms);
+  next_ = now + (is_terminal_ ? 100ms : std::clamp<Clock::duration>(now - begin_, 5s, 5min));
   faultline::show(is_terminal_ ? kClearLine + text().substr(0, terminal_width()) : text() + "\n");
   is_open_ = is_terminal_;
 }

@@ -30,8 +30,10 @@ struct Tally {
   std::int64_t info = 0;
   std::int64_t deaths = 0;  // nodes that ended by themselves
   std::string dead_node;    // the first of them
-  std::int64_t leaders = 0;  // So many were seen in turn; the simulator shows none.
+  std::int64_t leaders = 0;  // So many were seen in turn. There may have been more.
   std::string leader;        // the latest of them
+  Time asked = kNever;       // when a wait or a hand-over last found the leader
+  bool are_leaders_watched = false;  // whether the controller has polled for the leader
   Symbol trouble;           // why the last one was not ok, as long as none was
   std::vector<std::pair<Symbol, RunCoverage::Outcomes>> functions;
   std::map<std::string, std::int64_t> injected;  // faults, by name
@@ -52,7 +54,7 @@ std::string progress_line(const Tally& tally, Time now, double rate,
 void hide_progress();
 
 // A line that shows how a search goes. On a terminal it is rewritten ten times a second, and
-// elsewhere it is printed every five seconds.
+// elsewhere it is printed after 5, 10, 20 s and so on, and at least every five minutes.
 class LiveLine {
  public:
   LiveLine();

@@ -29,6 +29,7 @@ struct DownNode {
   std::vector<std::string> lines;  // that it printed last
   // An earlier death since which it has always ended in this way. The cause came before that.
   std::optional<NodeDeath> first_death = {};
+  std::optional<Time> first_exit = {};  // of those with status 0 that its deaths end with
 };
 
 std::optional<NodeDeath> first_like(const NodeDeath& last, const std::vector<NodeDeath>& earlier) {
@@ -47,6 +48,11 @@ std::vector<DownNode> down_nodes(const CheckedRun& run) {
     if (!mark) continue;
     NodeRecord record = read_node(run, mark->node);
     DownNode node{std::move(*mark), i, std::nullopt, std::move(record.log.last_lines)};
+    for (const NodeDeath& death : record.deaths) {
+      const auto end = death.mark.end();
+      node.first_exit = end && end->is_success() ? node.first_exit.value_or(death.at)
+                                                 : std::optional<Time>();
+    }
     if (node.mark.why.empty() && !record.deaths.empty()) {
       node.death = std::move(record.deaths.back());
       record.deaths.pop_back();
@@ -149,8 +155,8 @@ class HealthCheck {
     if (!node.death && has_allowed_loss_) {
       return Doubt{DoubtKind::too_little_tested, "; but it may be waiting for a node that is down"};
     }
-    if (node.death && node.death->mark.end()->is_success() &&
-        excuses_.may_be_removed_late(node.mark.node, node.first_death.value_or(*node.death).at)) {
+    if (node.death && node.first_exit &&
+        excuses_.may_be_removed_late(node.mark.node, *node.first_exit)) {
       return Doubt{DoubtKind::unhealed_fault, "; but its removal may have taken effect late"};
     }
     // A busy machine makes a program late or makes it give up, but it causes no crash.

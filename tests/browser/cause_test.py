@@ -97,7 +97,7 @@ class Findings(CauseTest):
     def test_a_crash_comes_first_with_the_events_that_led_to_it(self):
         run = maelstrom("faulty", "20")
         self.open_report(run)
-        self.assertEqual(self.sections()[:2], ["counterexample", "space-time"])
+        self.assertEqual(self.sections()[:3], ["counterexample", "moment", "space-time"])
         self.assertIn("AssertionError: a hole in the log", self.text("#findings pre"))
         self.assertFalse(self.browser.find("#counterexample-drawing").is_displayed(),
                          "an operation that timed out later is not what went wrong")
@@ -211,7 +211,8 @@ class Explained(CauseTest):
         run = explained()
         explanation = run.json("explanation.json")
         self.open_report(run)
-        self.assertEqual(self.sections()[:4], ["counterexample", "cause", "space-time", "passing"])
+        self.assertEqual(self.sections()[:5],
+                         ["counterexample", "moment", "cause", "space-time", "passing"])
         self.assertEqual(self.text("#unexplained"), "")
         self.assertIn("needed: ", self.text("#steps"))
         self.assert_in_window(self.js("return box(document.getElementById('steps'))"), "the story")

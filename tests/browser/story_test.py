@@ -78,9 +78,10 @@ class Story(ReportTest):
     def test_the_page_the_terminal_and_the_summary_tell_the_same_steps(self):
         run = scenario()
         self.open_report(run)
-        self.assertRegex(self.text("h1"), r"^Stale read \(last known leader: n\d\)$")
+        self.assertRegex(self.text("h1"),
+                         r"^Stale read, answered by (n\d) \(last known leaders: .*\1.*\)$")
         self.assertRegex("; ".join(self.steps()), r"^(n\d) leads; .*isolate \1 \(the leader\).*"
-                         r" leads; .*read returns \w+$")
+                         r" leads; .*read at \1 returns \w+$")
         summary = (runs.SCRATCH / "story.md").read_text(encoding="utf-8")
         for text in summary, runs.program("analyze", str(run.path), code=1):
             for step in [self.text("h1"), *self.steps()]:

@@ -65,7 +65,10 @@ class Traced(ReportTest):
         self.browser.keep("trace-1280")
 
     def test_without_a_trace_it_has_the_other_events_and_says_how_to_get_one(self):
-        self.open_report(runs.invalid())
+        run = runs.test("--bug", "stale-read", "--seed", "1", code=1)
+        (run.path / "trace.jsonl").unlink()  # Only a first failure gets one.
+        runs.program("report", str(run.path))
+        self.open_report(run)
         self.assertIn(" diagram ", " ".join(self.text("#space-time code").split()))
         self.assertTrue(self.browser.find_all(".event.is-operation.marked"))
         self.assertFalse(self.browser.find_all("#space-time .arrow"))

@@ -199,7 +199,9 @@ set_tests_properties(sim_points PROPERTIES LABELS integration TIMEOUT 600 COST 3
 # The command `messages`, the exact times of crashes, known bugs, and the text of findings.
 python_test(messages messages_test.py -v $<TARGET_FILE:faultline>)
 python_test(finding_words finding_words_test.py -v $<TARGET_FILE:faultline>)
-set_tests_properties(messages finding_words PROPERTIES LABELS integration TIMEOUT 300 COST 10)
+python_test(truthful_pages truthful_pages_test.py -v $<TARGET_FILE:faultline>)
+set_tests_properties(messages finding_words truthful_pages
+  PROPERTIES LABELS integration TIMEOUT 300 COST 10)
 # The rules of Raft on the messages of real programs. The first build of its store takes longest.
 python_test(protocol protocol_test.py -v $<TARGET_FILE:faultline>)
 set_tests_properties(protocol PROPERTIES LABELS integration TIMEOUT 1800 COST 60)

@@ -110,7 +110,7 @@ class Guides(Manual):
             finally:
                 server.terminate()
 
-    def run_command(self, command, lines):
+    def run_command(self, command, lines, has_its_run=False):
         if command.startswith("go "):
             self.skip_without_go()
         if command.startswith("faultline debug") and not shutil.which("gdb"):
@@ -121,14 +121,15 @@ class Guides(Manual):
             self.skipTest("only root can install packages")
         if command == "faultline serve":
             return self.serve(command)
-        if command in PREPARED_BY:
+        if command in PREPARED_BY and not has_its_run:
             self.assertIn(self.shell(PREPARED_BY[command]).returncode, CODES.values())
         # A search gets a second of CPU, which a busy machine does not shorten.
         budget = " --cpu 1 --jobs 1" if re.search("campaign .*--target", command) else ""
         # A fixed seed keeps this test repeatable, and ten seeds are enough to show a bug.
         seeded = command.replace("--seed random", "--seed 1").replace("1-100 --keep", "1-10 --keep")
         ended = self.shell(COMPLETED.get(command, seeded) + budget)
-        codes = OTHER_CODES.get(command, [CODES.get(verdict_in(lines), 0)])
+        shown = [CODES.get(verdict_in(lines), 0)]
+        codes = shown if lines and has_its_run else OTHER_CODES.get(command, shown)
         self.assertIn(ended.returncode, codes, ended.stdout + ended.stderr)
         self.assert_prints_whole(lines, ended.stdout)
 
@@ -137,7 +138,7 @@ class Guides(Manual):
             for command, lines in commands_to_run(page):
                 if not needs_a_release(command):
                     with self.subTest(page=page.name, command=command):
-                        self.run_command(command, lines)
+                        self.run_command(command, lines, has_its_run=page == GUIDES[0])
 
     def test_readme(self):
         self.follow(GUIDES[:1])
@@ -146,10 +147,8 @@ class Guides(Manual):
         self.follow(GUIDES[1:])
 
     def test_files_of_the_guides(self):
-        # The workflow's expressions end with their values for a pull request.
-        words = (DOCS / "github-actions.yaml").read_text().partition("args: >-")[2].split()
-        command = re.sub(r"\$\{\{.*?(\w+) \}\}", r"\1", " ".join(words))
-        self.run_command(f"faultline {command} --time-limit 1 --rate 100", [])
+        for words in re.findall(r" args: (.*)", (DOCS / "github-actions.yaml").read_text()):
+            self.run_command(f"faultline {words}", [])
         Path("messages.yaml").write_text(blocks(DOCS / "scenarios.md", "yaml")[1])
         self.run_command("faultline test messages.yaml", [])
         Path("calls.yaml").write_text(blocks(DOCS / "your-api.md", "yaml")[0])

@@ -55,7 +55,8 @@ class Manual(unittest.TestCase):
         os.chdir(scratch.name)
         Path("faultline").symlink_to(PROGRAM)
         path = scratch.name + os.pathsep + os.environ["PATH"]
-        self.environment = os.environ | {"PATH": path, "FAULTLINE_NO_SHRINK": ""}
+        self.environment = os.environ | {"PATH": path, "FAULTLINE_NO_SHRINK": "",
+                                         "FAULTLINE_VERBOSE": ""}
 
     def shell(self, command):
         return subprocess.run(["sh", "-c", command], env=self.environment, capture_output=True,

@@ -116,7 +116,7 @@ class Failures(PointSearch):
         options = ("--target ./kv --env virtual --nemesis point --time-limit 20 --rate 2 "
                    "--avoid point:eio,point:enospc,point:short-write")
         ended = self.run_program(f"campaign {options} --seeds 1-20 --jobs 1 --dir c", 1)
-        self.assertRegex(ended.stdout, "  strike   " + self.SENTENCE)
+        self.assertRegex(ended.stdout, "  fault    " + self.SENTENCE)
         ended = self.run_program(self.repeats("c")[-1] + " --junit out.xml", 1)
         self.assertRegex(ended.stdout, self.SENTENCE)
         self.assertRegex((self.here / "out.xml").read_text(), self.SENTENCE)

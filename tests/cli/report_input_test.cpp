@@ -37,6 +37,7 @@ TEST(ReportInput, OnlyFilesOfTheRunAreLogs) {
   put(program.path("secret"), "1.900000 kept to myself");  // at the time of the failure
   fs::create_symlink(program.path("secret"), program.latest("linked.log"));
   ASSERT_EQ(::mkfifo(program.latest("pipe.log").c_str(), 0600), 0);
+  fs::remove(program.latest("trace.jsonl"));
   ASSERT_EQ(::mkfifo(program.latest("trace.jsonl").c_str(), 0600), 0);
   put(program.latest("mine.log"), "said by me");
   ASSERT_EQ(program.run("report").code, 0);

@@ -140,6 +140,9 @@ TEST(Report, OfATracedRunHasItsMessagesAndLeaders) {
   const Program program;
   ASSERT_EQ(program.run("test --bug stale-read --seed 1").code, 1);
   const std::string history = slurp(program.latest("history.jsonl"));
+  EXPECT_FALSE(run_in(slurp(program.latest("report.html")))["leaders"].empty());
+  ASSERT_TRUE(fs::remove(program.latest("trace.jsonl")));  // Only a first failure gets one.
+  ASSERT_EQ(program.run("report").code, 0);
   json run = run_in(slurp(program.latest("report.html")));
   EXPECT_EQ(run["leaders"], json::array());
   EXPECT_THAT(run["space_time"]["command"].get<std::string>(), HasSubstr(" diagram "));

@@ -67,9 +67,9 @@ class SharedFolder(Shards):
 
     def test_the_last_shard_has_the_verdict_of_all(self):
         self.make_server("gap")
-        first = self.run_program(f"{REAL} --shard 1/2 --shared all", 1).stdout
+        first = self.run_program(f"{REAL} --shard 0/2 --shared all", 1).stdout
         self.assertFalse((self.here / "all/index.html").exists())
-        last = self.run_program(f"{REAL} --shard 0/2 --shared all --junit all.xml", 1).stdout
+        last = self.run_program(f"{REAL} --shard 1/2 --shared all --junit all.xml", 1).stdout
         self.assertNotIn("merged:", first)
         self.assertIn("merged: 2 journals", last)
         self.assertIn("<failure", (self.here / "all.xml").read_text())

@@ -41,4 +41,8 @@ bool has_optional_argument(const Api& api, const std::string& name) {
   return false;
 }
 
+bool is_avoided_argument(const TestedApi& api, const std::string& field) {
+  return !api.avoided_arguments.empty() && api.avoided_arguments.contains(argument_name(field));
+}
+
 }  // namespace faultline::api

@@ -15,4 +15,7 @@ std::string argument_name(std::string_view field);
 
 bool has_optional_argument(const Api& api, const std::string& name);
 
+// Returns whether --avoid names the argument in this field.
+bool is_avoided_argument(const TestedApi& api, const std::string& field);
+
 }  // namespace faultline::api

@@ -225,9 +225,7 @@ class ArgumentDrawer {
     const auto form = call_.forms.lower_bound(path);
     const bool has_form = form != call_.forms.end() && (form->first + "/").starts_with(path + "/");
     if (member.is_required || member.group > 0 || has_form) return true;
-    if (!api_.avoided_arguments.empty() && !call_.is_read &&
-        api_.avoided_arguments.contains(argument_name(inner.field)))
-      return false;
+    if (!call_.is_read && is_avoided_argument(api_, inner.field)) return false;
     if (slot.example != nullptr) return inner.example != nullptr;
     const std::uint32_t eighths = acceptance_.eighths_for(inner.field, slot.field, eighths_);
     return has_room(slot) && shapes_rng_.chance(eighths, 8);

@@ -150,7 +150,9 @@ void print_heading(const Campaign& campaign, const RunnerOptions& runner,
   if (some_have(" swarm ")) fmt::print("  swarm     faults and load are random, by the seed\n");
   if (some_have(" random ")) fmt::print("  random    faults are random, by the seed\n");
   if (!campaign.sweep_hash.empty())
-    fmt::print("  sweep     each scenario is played once, and then with a fault at each point\n");
+    fmt::print(
+        "  sweep     each scenario is played once, and then in cases: each of them adds\n"
+        "            a fault at one system call or message\n");
   print_left_out(campaign);
   if (done_before == 0) return;
   fmt::print("  continued {}{} were done before\n", done_before,
@@ -172,7 +174,7 @@ void print_failure(const Campaign& campaign, const RunRecord& record) {
     }
   }
   for (const std::string& line : record.last_strikes)
-    fmt::print("  strike   {}\n", printable(line));
+    fmt::print("  fault    {}\n", printable(line));
   if (!record.kept.empty()) fmt::print("  run      {}\n", record.kept);
   fmt::print("  repeat   {}\n", own_command(record.repeat));
 }

@@ -94,6 +94,7 @@ void add_analyze_command(Command& program) {
   command.add_value("--results", options->results, "DIR", "where runs are stored");
   command.add_flag("--json", options->json, "print the results as JSON, on one line").group =
       kOutputOptions;
+  add_verbose_option(command);
   options->files.add_to(command);
   command.run = [options] {
     const ResultFiles files("faultline analyze", options->files);

@@ -329,6 +329,7 @@ void add_output(MaelstromOptions& options, Command& command) {
   in_group(command.add_flag("--log-net-send", options.log.sent, "print all messages as sent"));
   in_group(
       command.add_flag("--log-net-recv", options.log.received, "print all messages as received"));
+  add_verbose_option(command);
   in_group(command.add_value("--results", options.results, "DIR", "where runs are stored"));
 }
 

@@ -11,6 +11,7 @@
 
 #include "harness/cli/commands.hpp"
 #include "harness/cli/fix_replay.hpp"
+#include "harness/cli/judgement_output.hpp"
 #include "harness/cli/plan_flags.hpp"
 #include "harness/cli/result_files.hpp"
 #include "harness/cli/search_options.hpp"
@@ -301,6 +302,7 @@ void add_replay_command(Command& program) {
   command.add_value("--results", options->results, "DIR", "where runs are stored");
   command.add_flag("--json", options->json, "print one line of JSON per run, then a summary")
       .group = kOutputOptions;
+  add_verbose_option(command);
   options->files.add_to(command);
   command.run = [options] {
     try {

@@ -2,6 +2,7 @@
 #include <memory>
 
 #include "harness/cli/commands.hpp"
+#include "harness/cli/judgement_output.hpp"
 #include "harness/cli/plan_flags.hpp"
 #include "harness/cli/search_options.hpp"
 #include "harness/cli/shrink/shrink_job.hpp"
@@ -55,6 +56,7 @@ void add_shrink_command(Command& program) {
   command.add_value("--results", options->results, "DIR", "where runs are stored");
   command.add_flag("--json", options->json, "print the result as one line of JSON").group =
       kOutputOptions;
+  add_verbose_option(command);
   command.add_former_name("--time-limit", "--for");
   command.run = [flags] { return faultline::exit_code(shrink_named_run(*flags)); };
 }

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "harness/cli/commands.hpp"
+#include "harness/cli/judgement_output.hpp"
 #include "harness/cli/plan_flags.hpp"
 #include "harness/cli/result_files.hpp"
 #include "harness/cli/schedule_folder.hpp"
@@ -169,6 +170,7 @@ void add_test_command(Command& program) {
       kOutputOptions;
   command.add_flag("--json", options->json, "print one line of JSON per run").group =
       kOutputOptions;
+  add_verbose_option(command);
   options->files.add_to(command);
   options->coverage.add_to(command);
   add_known_failures_option(options->known_failures, command);

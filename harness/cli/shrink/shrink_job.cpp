@@ -25,6 +25,7 @@
 #include "harness/search/shrink/shrink_steps.hpp"
 #include "harness/session/installed_before.hpp"
 #include "harness/session/run_check.hpp"
+#include "harness/session/second_run.hpp"
 #include "harness/verdict/earlier_failure.hpp"
 #include "harness/verdict/kinds.hpp"
 
@@ -336,6 +337,7 @@ class ShrinkJob {
     if (stopped) fmt::print(stderr, "stopped: running the smallest test once more to store it\n");
     forget_interruption();
     const StoredRun last = run_once_more(search);
+    add_messages_to_report(last, search.shrunk.test.plan);
     end_.verdict = end_.failure.is_in(last.judgement.report) ? Verdict::invalid : Verdict::unknown;
     write_schedules(search, others_.all(), last, options_, end_);
     if (options_.prints_text()) print_schedule(end_, search.shrunk, last);

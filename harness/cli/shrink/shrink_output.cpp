@@ -68,15 +68,23 @@ std::string failure_text(const FailureName& name) {
 }
 
 std::string extent_text(const Extent& extent) {
-  return fmt::format(
-      "{}, {}, {}, {:.2f} s", counted(extent.faults, "fault"), counted(extent.ops, "op"),
-      counted(static_cast<std::size_t>(extent.nodes), "node"), to_seconds(extent.time));
+  return fmt::format("{} {}, {}, {}, {:.2f} s", extent.faults,
+                     extent.faults == 1 ? "fault" : "faults and heals", counted(extent.ops, "op"),
+                     counted(static_cast<std::size_t>(extent.nodes), "node"),
+                     to_seconds(extent.time));
 }
 
 void print_schedule(const ShrinkEnd& end, const Shrunk& shrunk, const StoredRun& last) {
   TestPlan plan = shrunk.test.plan;
   plan.failed_with = end.failure.name.kind;  // This hides the advice to shrink the run.
-  print_judgement(last.judgement, plan, last.run);
+  // The shortest run tests nothing but its failure, which needs no remark.
+  Judgement judgement = last.judgement;
+  if (!is_verbose() && judgement.report.verdict == Verdict::invalid) {
+    judgement.notes.clear();
+    std::erase_if(judgement.report.parts,
+                  [](const Report& part) { return part.verdict != Verdict::invalid; });
+  }
+  print_judgement(judgement, plan, last.run);
   fmt::print("\n");
   if (shrunk.test.random) {
     fmt::print("An expectation depends on all steps before it, so none of those was removed\n");
@@ -102,8 +110,10 @@ void print_rest(const ShrinkEnd& end) {
   if (const auto lines = std::ranges::count(end.test.steps, '\n'); lines > kMaxShownLines) {
     fmt::print("\nThe scenario still has {} lines. Give shrink more time with --for.\n\n", lines);
   } else if (!end.test.steps.empty()) {
+    const std::size_t options = is_verbose() ? 0 : end.test.steps.find("\nsteps:") + 1;
     fmt::print("\nThis scenario has {} failure:\n\n{}\n", is_earlier ? "the earlier" : "the same",
-               end.test.steps);
+               end.test.steps.substr(options));
+    if (options > 0) fmt::print("Its file also has the options of the test.\n");
   }
   fmt::print("  for CI   {}\n", end.test.command);
   if (end.test.failed == 0) {

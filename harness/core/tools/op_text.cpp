@@ -2,8 +2,10 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <optional>
 
+#include "harness/core/api_driver.hpp"
 #include "harness/core/tools/store_words.hpp"
 #include "harness/core/tools/utf8.hpp"
 
@@ -11,6 +13,7 @@ namespace faultline {
 namespace {
 
 std::string after_name(const Op& op, const std::string& words) {
+  if (OpText::is_api_call(op)) return words;  // They begin with the name of the call.
   return printable(op.f.name()) + (words.empty() ? "" : " ") + words;
 }
 
@@ -43,6 +46,13 @@ std::optional<std::string> micro_ops_in_words(const Op& op) {
   return text;
 }
 
+// Returns the text at this position and the next one, unless that is `empty`.
+std::string pair_of_texts(const Value::List& texts, std::size_t first, std::string_view empty) {
+  if (first + 1 >= texts.size()) return "";
+  const std::string& second = texts[first + 1].text();
+  return printable(texts[first].text() + (second == empty ? "" : " " + second));
+}
+
 std::string error_in_brackets(const Op& op) {
   return op.error.empty() ? "" : fmt::format(" ({})", printable(op.error.name()));
 }
@@ -64,12 +74,19 @@ OpText::OpText(const History& history) {
   is_of_store_ = has_own;
 }
 
+bool OpText::is_api_call(const Op& op) {
+  return op.f == kApiCall && op.value.is_list() && op.value.list().size() >= 3 &&
+         std::ranges::all_of(op.value.list(), &Value::is_text);
+}
+
 std::string OpText::argument(const Op& invoked) const {
+  if (is_api_call(invoked)) return pair_of_texts(invoked.value.list(), 0, "{}");
   auto words = is_of_store_ ? store_argument(invoked) : micro_ops_in_words(invoked);
   return words ? *words : plain_value(invoked.value);
 }
 
 std::string OpText::result(const Op& invoked, const Op& completed) const {
+  if (is_api_call(completed)) return pair_of_texts(completed.value.list(), 3, "null");
   auto words =
       is_of_store_ ? store_result(invoked, completed.value) : micro_ops_in_words(completed);
   return words ? *words : plain_value(completed.value);
@@ -95,12 +112,15 @@ std::string OpText::whole(const Op& invoked, const Op* completed) const {
 // Outside of a store, the value of an ok has that of the invocation in it.
 std::string OpText::with_result(const Op& invoked, const Op* completed) const {
   const bool is_ok = completed != nullptr && completed->type == OpType::ok;
-  const std::string asked = argument(invoked);
-  const std::string answer = is_ok ? result(invoked, *completed) : "";
+  // The completion of a call has the ids to which its invocation only refers.
+  const bool is_call = completed != nullptr && is_api_call(*completed);
+  const std::string asked = argument(is_call ? *completed : invoked);
+  const std::string answer = is_ok || is_call ? result(invoked, *completed) : "";
   if (answer.empty()) {
     return after_name(invoked, asked.empty() && is_ok && invoked.f == f::kRead ? "nil" : asked);
   }
-  return is_of_store_ ? after_name(invoked, asked) + " -> " + answer : after_name(invoked, answer);
+  if (is_of_store_ || is_call) return after_name(invoked, asked) + " -> " + answer;
+  return after_name(invoked, answer);
 }
 
 std::string OpText::key_of(const Op& invoked) const {

@@ -3,7 +3,7 @@
 //
 // Most workloads have values that speak for themselves: "write 3". Those of `store` are nested
 // lists (checkers/store/store.hpp), so they are put into words: "get key 3 -> absent at revision
-// 9".
+// 9". Those of `api` hold texts of JSON (harness/api/call_op.hpp), which are shown as they are.
 #pragma once
 
 #include <string>
@@ -18,6 +18,7 @@ class OpText {
   explicit OpText(const History& history);
 
   bool is_of_store() const { return is_of_store_; }
+  static bool is_api_call(const Op& op);
 
   // These return the words for the value of an invocation, and for that of its ok. They are empty
   // if there is no value.

@@ -164,7 +164,11 @@ Task<std::vector<std::optional<NodeStatus>>> SimEnvironment::statuses(int count)
 }
 
 Trace::MessageId SimEnvironment::trace_sent(NodeId from, NodeId to, const Bytes& message) {
-  return trace_ ? trace_->sent(from, to, at(from).program()->describe(message)) : 0;
+  if (!trace_) return 0;
+  ProtocolMessage neutral;
+  at(from).program()->read_message(message, neutral);
+  trace_->says(from, neutral);
+  return trace_->sent(from, to, at(from).program()->describe(message));
 }
 
 void SimEnvironment::trace_lost(Trace::MessageId message, std::string_view why) {

@@ -5,6 +5,9 @@
 
 #include <algorithm>
 #include <nlohmann/json.hpp>
+#include <utility>
+
+#include "harness/core/protocol/protocol_message.hpp"
 
 namespace faultline::sim {
 namespace {
@@ -58,6 +61,8 @@ void Trace::lost(MessageId message, std::string_view why) {
 }
 
 void Trace::node_is(NodeId node, std::string_view state) {
+  if (state == "down" && std::cmp_less(node, said_.size()))
+    said_[static_cast<std::size_t>(node)] = {};
   fmt::print(file_, "{{\"at\":{},\"node\":{},\"is\":{}}}\n", clock_.now(), node, quoted(state));
 }
 
@@ -67,6 +72,34 @@ void Trace::status(NodeId node, const NodeStatus& now) {
   last = now;
   fmt::print(file_, "{{\"at\":{},\"node\":{},\"leader\":{},\"term\":{},\"commit\":{}}}\n",
              clock_.now(), node, now.leader, now.term, now.commit);
+}
+
+// The term of a pre-vote is not that of its sender. Within one term, the log of the leader only
+// grows, and so does the part of a follower's log that matches it.
+void Trace::says(NodeId node, const ProtocolMessage& message) {
+  using enum MessageKind;
+  constexpr Duration kRepeatAfter = 10 * kMillisecond;
+  const MessageKind kind = message.kind;
+  if (kind < vote || kind > snapshot_reply || node < 0 ||
+      std::cmp_greater_equal(node, said_.size()))
+    return;
+  Said& last = said_[static_cast<std::size_t>(node)];
+  if (message.term < std::max<std::int64_t>(last.term, 0)) return;
+  Said now = message.term == last.term ? last : Said{.term = message.term, .commit = last.commit};
+  const bool is_of_leader = kind == append || kind == heartbeat || kind == snapshot;
+  now.leads |= is_of_leader;
+  if (is_of_leader) now.commit = std::max(now.commit, message.commit);
+  if (is_of_leader || (kind == append_reply && message.is_ok))
+    now.log = std::max(now.log, message.index);
+  if (is_of_leader && !message.entries.empty())
+    now.log = std::max(now.log, message.entries.back().index);
+  if (now == last && (!is_of_leader || clock_.now() < last.at + kRepeatAfter)) return;
+  now.at = clock_.now();
+  last = now;
+  fmt::print(file_,
+             R"({{"at":{},"node":{},"says":{{"term":{},"leads":{},"log":{},"commit":{}}}}})"
+             "\n",
+             now.at, node, now.term, is_of_leader, now.log, now.commit);
 }
 
 Result<void> Trace::finish() {

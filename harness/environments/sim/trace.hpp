@@ -8,6 +8,11 @@
 //   {"at":2,"lost":7,"why":"the link is cut"}              TCP may still send it again
 //   {"at":3,"node":0,"is":"up"}                            or down, paused, resumed
 //   {"at":4,"node":0,"leader":true,"term":3,"commit":17}   whenever one of them changed
+//   {"at":5,"node":0,"says":{"term":3,"leads":true,"log":19,"commit":17}}
+//
+// The last line has what the node's messages of Raft have shown in that term: its log and its
+// commit index are at least so long, and -1 if nothing is known. A leader's line is repeated while
+// it sends appends or heartbeats.
 //
 // Services that nodes use count as nodes behind the others: the first line then has their names,
 // "services":["lin-kv"]. A message that is JSON may be in its line, as "message". One that a
@@ -26,6 +31,10 @@
 #include "harness/core/clock.hpp"
 #include "harness/core/node.hpp"
 #include "harness/core/result.hpp"
+
+namespace faultline {
+struct ProtocolMessage;
+}  // namespace faultline
 
 namespace faultline::sim {
 
@@ -47,11 +56,21 @@ class Trace {
   void lost(MessageId message, std::string_view why);
   void node_is(NodeId node, std::string_view state);
   void status(NodeId node, const NodeStatus& status);  // noted if it is another than before
+  void says(NodeId node, const ProtocolMessage& message);
 
   // Everything is in the file. Error: it cannot be written.
   Result<void> finish();
 
  private:
+  struct Said {
+    std::int64_t term = -1;
+    bool leads = false;
+    std::int64_t log = -1;
+    std::int64_t commit = -1;
+    Time at = 0;  // of its line
+    friend bool operator==(const Said&, const Said&) = default;
+  };
+
   Trace(const std::string& path, const Clock& clock, int nodes,
         const std::vector<std::string>& services);
 
@@ -61,6 +80,7 @@ class Trace {
   std::ofstream file_;
   MessageId next_message_ = 1;
   std::vector<NodeStatus> last_;  // by node
+  std::vector<Said> said_ = std::vector<Said>(last_.size());
 };
 
 }  // namespace faultline::sim

@@ -7,6 +7,7 @@
 #include <map>
 #include <optional>
 #include <sstream>
+#include <utility>
 
 #include "harness/core/faults/fault_op.hpp"
 #include "harness/core/faults/fault_periods.hpp"
@@ -101,24 +102,63 @@ void add_lost_writes(const LostWritesMark& lost, Symbol cause, Time at,
   }
 }
 
-// The controller looks for the leader only now and then. A wait or a hand-over often knows it
-// sooner, so this returns such a completion as a mark, and any other op as it is.
-Op as_leader_mark(Op op) {
-  if (op.f == kHandOver && op.error.empty() && op.value.is_text()) op.f = f::kLeader;
-  const auto wait = op.f == kAwait ? ClusterWait::of(op.value) : std::nullopt;
-  if (wait && wait->leader()) {
-    op.f = f::kLeader;
-    op.value = wait->found;
+// Follows the leaders through the completions of the nemesis. Nobody tells that there is no leader;
+// but a node that was ended leads no more, nor does one that stands still. If nobody else led
+// meanwhile, it leads again when it goes on.
+class SeenLeaders {
+ public:
+  void see(const Op& op) {
+    if (const std::optional<LeaderMark> mark = leader_seen_by(op)) return see_leader(op, *mark);
+    if (all_.empty()) return;
+    const NodeId leader = node_named(all_.back().node).value_or(kClients);
+    const std::optional<FaultOp> fault = FaultOp::of(op);
+    const std::optional<DeathMark> death = DeathMark::of(op);
+    if (fault && is_fault_or_cure(op) && fault->is_cure()) hit_ = kNever;
+    if (fault && is_fault_or_cure(op) && !fault->is_cure() && fault->named.contains(leader))
+      hit_ = std::min(hit_, op.time);
+    if (!(fault ? fault->nodes : nodes_of(death ? death->node : "")).contains(leader)) return;
+    // A restart that was refused may still name its node.
+    const bool was_refused =
+        fault && fault->function->has(FaultFunction::restarts) && fault->has_error;
+    const bool pauses = fault && fault->leaves == Harm::paused;
+    if (!was_refused && (death || pauses || fault->ends_programs())) {
+      all_.back().until = std::min(all_.back().until, op.time);
+      is_paused_ = pauses && (is_paused_ || all_.back().until == op.time);
+    } else if ((op.f == kResumeNodes || op.f == kRecover) && std::exchange(is_paused_, false)) {
+      all_.push_back({op.time, kNever, all_.back().node, all_.back().term});
+    }
   }
-  return op;
-}
 
-// Returns whether the mark only names the current leader again, whose term it may add.
-bool confirms(const LeaderMark& mark, RunPage::Leader& current) {
-  if (current.until != kNever || current.node != printable(mark.node)) return false;
-  if (!current.term) current.term = mark.term;
-  return !mark.term || mark.term == current.term;
-}
+  std::vector<RunPage::Leader> take() { return std::move(all_); }
+
+ private:
+  void see_leader(const Op& op, const LeaderMark& mark) {
+    const bool is_marked = op.f == f::kLeader;
+    if (!is_marked) asked_ = op.time;
+    if (asked_ != kNever && !all_.empty() && confirms(mark, all_.back())) {
+      hit_ = kNever;
+      return;
+    }
+    if (is_marked && op.time == asked_) return;  // This older mark had to wait for that op.
+    // The successor may have won at any time since the fault that has hit the leader.
+    if (!all_.empty()) all_.back().until = std::min({all_.back().until, op.time, hit_});
+    all_.push_back({op.time, kNever, printable(mark.node), mark.term});
+    is_paused_ = false;
+    hit_ = kNever;
+  }
+
+  // Returns whether the mark only names the current leader again, whose term it may add.
+  static bool confirms(const LeaderMark& mark, RunPage::Leader& current) {
+    if (current.until != kNever || current.node != printable(mark.node)) return false;
+    if (!current.term) current.term = mark.term;
+    return !mark.term || mark.term == current.term;
+  }
+
+  std::vector<RunPage::Leader> all_;
+  bool is_paused_ = false;  // whether the last leader only stands still
+  Time asked_ = kNever;     // when a wait or a hand-over last found the leader
+  Time hit_ = kNever;       // when a fault hit the last leader, unless it was seen since
+};
 
 // A node's clock: it goes `permille` thousandths as fast as it should since `since`.
 struct Going {
@@ -198,48 +238,12 @@ std::vector<RunPage::Mark> marks_of(const History& history) {
   return marks;
 }
 
-// Nobody tells that there is no leader; but a node that was ended leads no more, nor does one that
-// stands still. If nobody else led meanwhile, it leads again when it goes on.
 std::vector<RunPage::Leader> leaders_seen(const History& history) {
-  std::vector<RunPage::Leader> leaders;
-  bool paused = false;  // the last of them
-  Time asked = kNever;  // A wait or a hand-over has last found the leader then.
+  SeenLeaders leaders;
   for (const NemesisOp& of : nemesis_ops(history)) {
-    if (!of.completion) continue;
-    const Op op = as_leader_mark(history[*of.completion]);
-    if (op.f == f::kLeader) {
-      const bool is_marked = history[*of.completion].f == f::kLeader;
-      if (!is_marked) asked = op.time;
-      const bool may_repeat = asked != kNever && !leaders.empty();
-      if (may_repeat && confirms(LeaderMark::of(op.value), leaders.back())) continue;
-      if (is_marked && op.time == asked) continue;  // This older mark had to wait for that op.
-    }
-    const std::optional<FaultOp> fault = FaultOp::of(op);
-    const std::optional<DeathMark> death = DeathMark::of(op);
-    const NodeSet nodes = fault ? fault->nodes : nodes_of(death ? death->node : "");
-    const bool is_its =
-        !leaders.empty() && nodes.contains(node_named(leaders.back().node).value_or(kClients));
-    // A restart that was refused may still name its node.
-    const bool was_refused =
-        fault && fault->function->has(FaultFunction::restarts) && fault->has_error;
-    const bool pauses = fault && fault->leaves == Harm::paused;
-    const bool ends = is_its && !was_refused && (death || pauses || fault->ends_programs());
-    const bool resumes = is_its && (op.f == kResumeNodes || op.f == kRecover);
-    if (!leaders.empty() && (op.f == f::kLeader || ends)) {
-      leaders.back().until = std::min(leaders.back().until, op.time);
-    }
-    if (paused && resumes) {
-      const RunPage::Leader again = leaders.back();
-      leaders.push_back({op.time, kNever, again.node, again.term});
-    }
-    if (ends || op.f == f::kLeader || resumes) {
-      paused = ends && pauses && (paused || leaders.back().until == op.time);
-    }
-    if (op.f != f::kLeader) continue;
-    const LeaderMark leader = LeaderMark::of(op.value);
-    leaders.push_back({op.time, kNever, printable(leader.node), leader.term});
+    if (of.completion) leaders.see(history[*of.completion]);
   }
-  return leaders;
+  return leaders.take();
 }
 
 std::vector<RunPage::Leader> leaders_of(const History& history) {

@@ -51,8 +51,11 @@ function bugCard(cause, index) {
 }
 
 function showCauses({causes}) {
-  byId('causes').hidden = !causes.length;
-  byId('causes-list').append(...causes.map(bugCard));
+  for (const [id, isOfBugs] of [['causes', true], ['doubts', false]]) {
+    const some = causes.filter((cause) => (cause.verdict === 'invalid') === isOfBugs);
+    byId(id).hidden = !some.length;
+    byId(id + '-list').append(...some.map(bugCard));
+  }
 }
 
 // Each of these returns a headline and a sentence, for the top of the page.

@@ -63,7 +63,7 @@ function showAnswers(campaign) {
   const answer = (question, section, [headline, sentence]) =>
     element(section ? 'a' : 'div', {href: section}, question,
       element('strong', {}, fromRun(headline)), fromRun(sentence));
-  const bugs = campaign.causes.length ? '#causes' : null;
+  const bugs = campaign.causes.some((cause) => cause.verdict === 'invalid') ? '#causes' : null;
   byId('facts').before(element('div', {id: 'answers'},
     answer('Which bugs are there?', bugs, bugsAnswer(campaign)),
     answer('What do the failing runs share?', bugs, sharedAnswer(campaign)),

@@ -130,7 +130,8 @@ class Charts {
     return chart.x(Math.min(chart.span.end, Math.max(chart.span.begin, t)));
   }
 
-  // Bands narrower than a pixel that follow one another are one.
+  // Bands narrower than a pixel that follow one another are one. If they would cover most of the
+  // chart, they are only a strip above it.
   shade(chart) {
     const {root, height, span} = chart;
     const bands = [];
@@ -147,9 +148,11 @@ class Charts {
       .attr('height', 6).attr('patternUnits', 'userSpaceOnUse')
       .attr('patternTransform', 'rotate(45)');
     pattern.append('rect').attr('class', 'hatch').attr('width', 1).attr('height', 6);
+    const isStrip = bands.reduce((sum, band) => sum + band.x1 - band.x0, 0) > chart.width / 3;
     root.selectAll('.band').data(bands).join('rect').attr('class', 'band')
       .attr('x', (band) => band.x0).attr('width', (band) => band.x1 - band.x0)
-      .attr('y', kMargin.top).attr('height', height - kMargin.top - kMargin.bottom)
+      .attr('y', kMargin.top - (isStrip ? 12 : 0))
+      .attr('height', isStrip ? 10 : height - kMargin.top - kMargin.bottom)
       .attr('fill', 'url(#' + id + ')');
   }
 

@@ -1,6 +1,6 @@
 // Puts the page together: first what is read first, then the operations, which take time to unpack.
 
-const page = {ready: false, firstDraw: null, history: null, trouble: []};
+const page = {ready: false, firstDraw: null, history: null, moment: null, trouble: []};
 window.faultline = page;  // for tests
 
 function trouble(text) {
@@ -142,6 +142,7 @@ async function main() {
   showLogs(run);
   showEnvironment(run);
   showSpaceTime(run);
+  page.moment = showMoment(run);
   const charts = showMeasures(run);
   showExplanation(run, charts);
   showContents();
@@ -149,6 +150,7 @@ async function main() {
   try {
     history = await showHistory(run, drawings, charts);
     charts.render();
+    page.moment?.setOps(history.ops);
     showAvailability(run, history.ops, history);
   } catch (error) {
     byId('history').hidden = true;

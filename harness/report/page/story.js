@@ -67,7 +67,7 @@ function storyLegend({steps, lanes}, drawn) {
   }
   const notes = ['Time goes down, and is not to scale.'];
   if (steps.some((step) => step.kind === 'operation') && !lanes.includes('clients')) {
-    notes.push('A node may pass a request on to another one.');
+    notes.push('An operation "at n1" was answered by n1; "via n1" names the node of its client.');
   }
   if (drawn < lanes.length) notes.push(`${drawn} of ${lanes.length} lanes are drawn.`);
   return element('div', {class: 'legend'}, ...keys, element('span', {}, notes.join(' ')));

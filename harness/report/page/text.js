@@ -139,6 +139,7 @@ function table(caption, heads, rows) {
 
 async function copy(text, button) {
   let done = true;
+  button.dataset.name ??= button.textContent;
   try {
     await navigator.clipboard.writeText(text);
   } catch {
@@ -151,5 +152,5 @@ async function copy(text, button) {
     button.focus();
   }
   button.textContent = done ? 'Copied' : 'Not allowed';
-  setTimeout(() => { button.textContent = 'Copy'; }, 1500);
+  setTimeout(() => { button.textContent = button.dataset.name; }, 1500);
 }

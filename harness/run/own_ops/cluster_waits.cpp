@@ -135,6 +135,13 @@ std::optional<Leader> ClusterWait::leader() const {
   return node ? std::optional(Leader(*node, mark.term)) : std::nullopt;
 }
 
+std::optional<LeaderMark> leader_seen_by(const Op& done) {
+  if (done.f == f::kLeader || (done.f == kHandOver && done.error.empty() && done.value.is_text()))
+    return LeaderMark::of(done.value);
+  const auto wait = done.f == kAwait ? ClusterWait::of(done.value) : std::nullopt;
+  return wait && wait->leader() ? std::optional(LeaderMark::of(wait->found)) : std::nullopt;
+}
+
 void add_scenario_ops(OwnOps& ops, Environment& environment, Target& target) {
   const auto waits = std::make_shared<ClusterWaits>(environment, target);
   const auto objection = [](const Op& op) {

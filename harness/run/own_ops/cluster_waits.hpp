@@ -6,6 +6,7 @@
 #include <string>
 
 #include "harness/core/faults/op_nodes.hpp"
+#include "harness/core/nemesis_op.hpp"
 #include "harness/core/target.hpp"
 #include "harness/run/own_ops/own_ops.hpp"
 
@@ -31,6 +32,10 @@ struct ClusterWait {
   static std::optional<ClusterWait> of(const Value& value);
   std::optional<Leader> leader() const;  // Returns the one that was found.
 };
+
+// The controller looks for the leader only now and then. A wait or a hand-over often knows it
+// sooner. This returns the leader that such a completion or a mark names, and else nullopt.
+std::optional<LeaderMark> leader_seen_by(const Op& done);
 
 // Adds the operations of harness/core/scenario_op.hpp. The environment and the target must outlive
 // the table.

@@ -101,11 +101,14 @@ constexpr WalkRule kWalkRules[] = {
     {"MEANWHILE", ""},
     {"MEANWHILE", "writes: {count: <1|3|10>, via: latest, wait: off};", "clients"},
     // The wait ends with the next message of a leader, or already in the middle of an election.
-    {"EVENT", "await: {message: [<ELECTION>append, heartbeat, accept], from: up, within: <3e>};",
-     "events"},
+    {"EVENT", "await: {message: [<ELECTION>append, heartbeat], from: up, within: <3e>};",
+     "events raft"},
+    {"EVENT", "await: {message: [<ELECTION>accept, heartbeat], from: up, within: <3e>};",
+     "events paxos"},
     {"EVENT", "await: {leader: , within: <3e>};", "!events leader"},
     {"EVENT", "await: 0ms..<<0.01|0.3|2>e>;", "!events"},
-    {"ELECTION", "<|vote, prepare, |vote-reply, prepare-reply, >"},
+    {"ELECTION", "<|vote, |vote-reply, >", "raft"},
+    {"ELECTION", "<|prepare, |prepare-reply, >", "paxos"},
 
     // If clients do not wait for their answers, then their operations meet the next fault.
     {"CLIENTS", ""},
@@ -142,8 +145,10 @@ constexpr WalkRule kWalkRules[] = {
      "await: <0.02e>; <AMID> allow: {<VOTES>}; await: <0.2e>;"},
     {"RETURN", "<ASK> allow: {<from|to>: old}; await: <0.01e>; <|allow;>"},
     {"ASK", "read: {via: all, wait: off}; await: <0.01e>;", "clients"},
-    {"ORDERS", "message: [append, heartbeat, snapshot, accept, chosen], ", "events"},
-    {"VOTES", "message: [vote, prepare], "},
+    {"ORDERS", "message: [append, heartbeat, snapshot], ", "events raft"},
+    {"ORDERS", "message: [accept, heartbeat, snapshot, chosen], ", "events paxos"},
+    {"VOTES", "message: vote, ", "raft"},
+    {"VOTES", "message: prepare, ", "paxos"},
 
     // With the workload `api`, every other round compares the answers. A node can come by its data
     // in three ways: from the leader's log, from the leader's snapshot, and from its own disk.

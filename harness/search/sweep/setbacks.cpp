@@ -22,9 +22,12 @@ void Setbacks::see(const Case& one, bool has_passed) {
   }
 }
 
-bool Setbacks::awaits(const std::string& scenario) const {
-  return std::ranges::any_of(
-      scenarios_, [&](const std::string& name) { return scenario.starts_with(name + " with "); });
+void Setbacks::see_failed_scenario(const TestPlan& plan) {
+  scenarios_.emplace(plan.scenario.text(), plan.nodes);
+}
+
+bool Setbacks::awaits(const TestPlan& scenario) const {
+  return scenarios_.contains({scenario.scenario.text(), scenario.nodes});
 }
 
 bool Setbacks::awaits(const Case& one) const {

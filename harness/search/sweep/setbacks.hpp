@@ -5,6 +5,7 @@
 #include <map>
 #include <set>
 #include <string>
+#include <utility>
 
 #include "harness/search/sweep/cases.hpp"
 
@@ -12,11 +13,11 @@ namespace faultline::sweep {
 
 class Setbacks {
  public:
-  void see_failed_scenario(const std::string& name) { scenarios_.insert(name); }
+  void see_failed_scenario(const TestPlan& plan);
   void see(const Case& one, bool has_passed);
 
-  // Returns whether this is a scenario with other settings, which has failed with the usual ones.
-  bool awaits(const std::string& scenario) const;
+  // Returns whether these steps have failed on as many nodes, perhaps with other settings.
+  bool awaits(const TestPlan& scenario) const;
   // Returns whether cases have often failed in this scenario, or with this fault and either this
   // sequel or this point.
   bool awaits(const Case& one) const;
@@ -27,7 +28,7 @@ class Setbacks {
     int failed = 0;
   };
 
-  std::set<std::string> scenarios_;
+  std::set<std::pair<std::string, int>> scenarios_;  // the steps, and the number of nodes
   std::map<std::string, Count> counts_;
 };
 

@@ -88,7 +88,8 @@ std::vector<std::size_t> Sweep::open_surveys() const {
 
 std::optional<Trial> Sweep::propose_survey(const std::function<bool(std::size_t)>& may_play) {
   for (const std::size_t position : open_surveys()) {
-    if (spares_failures_ && setbacks_.awaits(plans_[position]->scenario_name)) continue;
+    if (spares_failures_ && is_second_round(position) && setbacks_.awaits(*plans_[position]))
+      continue;
     if (may_play && !may_play(position)) continue;
     begun_.insert(position);
     return Trial{.test = {*plans_[position], {}, true}, .id = position, .saves = {0}};
@@ -214,7 +215,7 @@ void Sweep::note(std::size_t position, bool has_passed,
     if (!has_passed) put_off_sequels(index);
   }
   if (!has_passed && position < second_round_ && plans_[position])
-    setbacks_.see_failed_scenario(plans_[position]->scenario_name);
+    setbacks_.see_failed_scenario(*plans_[position]);
   if (!is_surveying()) return;
   if (has_passed && position < plans_.size() && plans_[position]) {
     for (const std::string& name : scenario::situations_of(*plans_[position])) {

@@ -99,6 +99,11 @@ class Promises {
     return !avoids(avoided_name(effect));
   }
 
+  bool allow(const FaultRow& row) const {
+    return allow(PointFault::named(row.strike)->effect) &&
+           !avoids(std::string(kAvoidedEffect) + row.name);
+  }
+
   bool allow(const std::string& need) const {
     if (need == kKills) return !avoids(kKillNemesis);
     if (need == kPowerFailures) return !plan_.kills_gently && allow(Effect::power);
@@ -153,7 +158,7 @@ std::vector<Treatment> treatments_for(const TestPlan& plan, bool may_need_all) {
     for (const std::string sequel : row.sequels) {
       // With an even number of nodes, neither side of its partition would have a majority.
       if (is_among("lead", sequel) && plan.nodes % 2 == 0) continue;
-      if (promises.allow(strike.effect) && std::ranges::all_of(sequel_of(sequel).needs, is_allowed))
+      if (promises.allow(row) && std::ranges::all_of(sequel_of(sequel).needs, is_allowed))
         all.push_back({row.name, strike, sequel, row.calls});
     }
   }

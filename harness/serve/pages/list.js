@@ -26,8 +26,9 @@ function searched(run) {
   return fields.map(([name, value]) => `${name}=${value ?? ''}\u0000`).join('').toLowerCase();
 }
 
-// Every word must be there; "seed=7" is that seed and no other.
+// Every word must be there; "seed=7" is that seed and no other. "failure=" takes the whole text.
 function matcher(text) {
+  if (text.startsWith('failure=')) return (run) => text === 'failure=' + run.failure;
   const words = text.toLowerCase().split(/\s+/).filter(Boolean);
   return (run) => words.every((word) =>
     run.searched.includes(/^(seed|verdict)=./.test(word) ? word + '\u0000' : word));
@@ -139,7 +140,20 @@ function drawHeads() {
   }
 }
 
+// Runs whose first findings are alike form a group. A click on it searches for its runs.
+function showFailures(runs) {
+  const groups = new Map();
+  for (const {failure} of runs) if (failure) groups.set(failure, (groups.get(failure) ?? 0) + 1);
+  find('failures').hidden = groups.size === 0;
+  find('failures').firstElementChild.textContent = `Distinct failures: ${showCount(groups.size)}`;
+  find('failures').lastElementChild.replaceChildren(...[...groups].sort((a, b) => b[1] - a[1])
+    .map(([failure, count]) => element('li', {},
+      element('a', {href: '#' + new URLSearchParams({q: 'failure=' + failure}), text: failure}),
+      ` in ${showCount(count)} ${count === 1 ? 'run' : 'runs'}`)));
+}
+
 function show(answer) {
+  if (!find('failures').contains(document.activeElement)) showFailures(answer.runs);
   state.runs = answer.runs;
   state.more = answer.more;
   for (const run of state.runs) run.searched = searched(run);

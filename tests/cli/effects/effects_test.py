@@ -41,7 +41,7 @@ NAMES = step("name", a="leader", b=Either("follower", "n2"), c=Either("follower"
 # These options of the group shape the cluster or the load, or only watch the run.
 NO_FAULTS = set("swarm no-swarm set nodes concurrency pin-clients rate burst threads-per-key "
                 "ops-per-key values key-count max-txn-length max-writes-per-key survey "
-                "no-point-kinds no-lean warm-start no-warm-start".split())
+                "no-point-kinds no-lean warm-start no-warm-start syscall-limit".split())
 
 
 def listed(section):

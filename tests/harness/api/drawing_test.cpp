@@ -121,8 +121,10 @@ TEST(ApiDrawing, EasyCallsDoNotCrowdOutAHardOne) {
 TEST(ApiDrawing, AnAvoidedArgumentIsLeftOutOfEachWriteThatMayLackIt) {
   TestedApi api = *folder::built_in_api(R"({"port": 1, "pools": {"step": {"range": {"limit?": 1}}},
     "operations": [{"f": "get", "http": "GET /"},
-      {"f": "put", "http": "PUT /", "value": {"body": {"key": 1, "ttl?": 1, "first": {"pool": "step"}}}},
-      {"f": "txn", "http": "PUT /", "value": {"body": {"list": {"pool": "step"}, "min": 1, "max": 2}}}]})");
+      {"f": "put", "http": "PUT /",
+       "value": {"body": {"key": 1, "ttl?": 1, "first": {"pool": "step"}}}},
+      {"f": "txn", "http": "PUT /",
+       "value": {"body": {"list": {"pool": "step"}, "min": 1, "max": 2}}}]})");
   EXPECT_EQ(argument_name("txn /body/steps/*/range/limit"), "range/limit");
   EXPECT_TRUE(has_optional_argument(api, "put/ttl"));
   EXPECT_TRUE(has_optional_argument(api, "range/limit"));

@@ -22,6 +22,22 @@ std::string error_of(const std::string& text) {
   return states ? "no error" : states.error().message;
 }
 
+TEST(NodeStates, MessagesShowALeaderOnlyUntilItsNextHeartbeatIsDue) {
+  const NodeStates states =
+      read(R"({"at":100,"node":0,"says":{"term":2,"leads":true,"log":4,"commit":3}}
+{"at":110,"node":1,"says":{"term":2,"leads":false,"log":4,"commit":-1}}
+{"at":150,"node":0,"says":{"term":2,"leads":true,"log":4,"commit":3}}
+{"at":900,"node":0,"says":{"term":3,"leads":false,"log":-1,"commit":3}}
+{"at":950,"node":1,"is":"down"}
+)");
+  const NodeStates::Stretch& led = states.stretches.at(0);
+  EXPECT_EQ(std::tuple(led.node, led.begin, led.end, led.term), std::tuple(0, 100, 200, 2U));
+  std::vector<std::tuple<NodeId, Time, std::int64_t>> logs;
+  for (const auto& one : states.progress) logs.emplace_back(one.node, one.at, one.log);
+  EXPECT_THAT(logs, testing::ElementsAre(std::tuple(0, 100, 4), std::tuple(1, 110, 4),
+                                         std::tuple(0, 900, -1), std::tuple(1, 950, -1)));
+}
+
 TEST(NodeStates, StretchesOfANodesTime) {
   const NodeStates states = read(R"({"at":1,"node":0,"is":"up"}
 {"at":5,"node":0,"leader":true,"term":2,"commit":7}

@@ -6,6 +6,7 @@
 #include <memory>
 #include <nlohmann/json.hpp>
 #include <optional>
+#include <set>
 #include <stdexcept>
 #include <string_view>
 #include <unordered_map>
@@ -165,6 +166,23 @@ Result<TraceMessages> read_messages(const Source& trace, const EventWindow& wind
   } catch (const std::out_of_range&) {
     return trace.error(line.offset, "expected a line of a trace: " + excerpt(line.text));
   }
+}
+
+std::string answering_node(const Source& trace, Time invoked, Time completed) {
+  constexpr Duration kTimeToRead = kMillisecond / 10;  // A client's program may need that.
+  const std::string clients = node_name(kClients);
+  const auto has_answered = [&](const RunEvent& one) {
+    return one.to == clients && one.at >= invoked && one.copies > 0 && one.ended <= completed;
+  };
+  const Result<TraceMessages> read = read_messages(trace, {invoked, completed}, has_answered);
+  std::set<std::string> all;
+  std::set<std::string> last;
+  for (std::size_t i = 0; read && i < read->messages.size(); ++i) {
+    all.insert(read->messages[i].from);
+    if (read->messages[i].ended >= completed - kTimeToRead) last.insert(read->messages[i].from);
+  }
+  const std::set<std::string>& nodes = last.empty() ? all : last;
+  return nodes.size() == 1 ? *nodes.begin() : "";
 }
 
 }  // namespace faultline

@@ -22,4 +22,9 @@ struct TraceMessages {
 Result<TraceMessages> read_messages(const Source& trace, const EventWindow& window,
                                     const EventTest& keep);
 
+// Returns the node that has answered an operation: the only one whose messages reached the clients
+// just before the operation was complete, or else while it ran. Returns an empty text if there is
+// none, or several.
+std::string answering_node(const Source& trace, Time invoked, Time completed);
+
 }  // namespace faultline

@@ -11,8 +11,8 @@ namespace faultline {
 // counterexample already, since the finding that is drawn there is left out.
 void add_findings(const Json& results, const History& history, RunPage& page);
 
-// Adds the explanation or the command that makes one, the space-time diagram, and the leaders that
-// only a trace knows. If a file cannot be read, the page says so.
+// Adds the explanation or the command that makes one, the states of the cluster, the space-time
+// diagram, and the leaders that only a trace knows. If a file cannot be read, the page says so.
 void add_cause(const JudgedRun& judged, RunPage& page);
 
 // Adds the story of an invalid run. It uses the explanation and the leaders of add_cause().

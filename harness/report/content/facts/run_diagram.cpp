@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <map>
 #include <set>
 #include <utility>
 
@@ -11,6 +12,7 @@
 #include "harness/core/tools/utf8.hpp"
 #include "harness/environments/sim/trace.hpp"
 #include "harness/plan/environment_traits.hpp"
+#include "harness/registry/maelstrom_nodes.hpp"
 #include "harness/report/content/event_log.hpp"
 #include "harness/report/content/run_events.hpp"
 
@@ -213,6 +215,36 @@ class DiagramRows {
   std::set<int> suspects_;  // the lanes of the nodes that the findings name
 };
 
+// Removes the controller's own questions, such as who leads, and the answers to them. They are the
+// requests that were also sent, byte for byte, before any client had begun.
+void remove_polls(const RunDirectory& run, const History& history, std::vector<RunEvent>& events) {
+  const std::string clients = node_name(kClients);
+  const auto is_request = [&clients](const RunEvent& event) { return event.from == clients; };
+  const auto first = std::ranges::find_if_not(history, &Op::is_nemesis);
+  if (first == history.end() || std::ranges::none_of(events, is_request)) return;
+  const Result<EventLog> early = read_event_log(run, history, {0, first->time - 1}, is_request);
+  if (!early) return;
+  std::set<std::string> polls;
+  for (const RunEvent& event : early->events) polls.insert(event.text + event.content);
+  std::set<Time> instants;  // A client has begun or ended an operation then.
+  for (const Op& op : history) {
+    if (!op.is_nemesis()) instants.insert(op.time);
+  }
+  constexpr Duration kBetweenWrites = 10'000;  // of one answer, in nanoseconds
+  std::map<std::string, EventWindow> answers;  // when each node is expected to answer
+  std::erase_if(events, [&](const RunEvent& event) {
+    if (instants.contains(is_request(event) ? event.at : event.ended)) return false;
+    if (is_request(event) && polls.contains(event.text + event.content)) {
+      if (event.copies > 0) answers[event.to] = {event.ended, event.ended + kMillisecond};
+      return true;
+    }
+    const auto answer = event.to == clients ? answers.find(event.from) : answers.end();
+    if (answer == answers.end() || !answer->second.contains(event.at)) return false;
+    answer->second.to = event.at + kBetweenWrites;
+    return true;
+  });
+}
+
 // Returns the nodes, the services that are used in the window, and the clients.
 std::vector<std::string> lanes_of(const TestPlan& plan, const EventLog& log) {
   std::vector<std::string> lanes;
@@ -260,11 +292,16 @@ Result<SpaceTime> run_diagram(const TestPlan& plan, const RunDirectory& run, con
                               plan.nodes == 1 ? "" : "s", plan.seed);
   diagram.window = focus.window;
   diagram.lanes = lanes_of(plan, *log);
+  if (traits_of(plan.environment).emulates_kernel && plan.target != kMaelstrom)
+    remove_polls(run, history, log->events);
   DiagramRows rows(history, focus, diagram);
   rows.add_earlier_faults();
   rows.add_events(std::move(log->events));
   rows.add_states(states);
-  if (traits_of(plan.environment).runs_programs) rows.add_marked_leaders();
+  if (traits_of(plan.environment).runs_programs &&
+      std::ranges::count(states.stretches, NodeStates::Phase::leader,
+                         &NodeStates::Stretch::phase) == 0)
+    rows.add_marked_leaders();
   rows.add_conclusions();
   arrange(diagram, focus.moments, max_rows);
   return diagram;

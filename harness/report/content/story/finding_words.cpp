@@ -14,6 +14,7 @@
 #include "harness/core/faults/fault_op.hpp"
 #include "harness/core/nemesis_op.hpp"
 #include "harness/core/node.hpp"
+#include "harness/core/node_numbering.hpp"
 #include "harness/core/protocol/protocol_check.hpp"
 #include "harness/core/tools/op_text.hpp"
 #include "harness/core/tools/utf8.hpp"
@@ -83,13 +84,9 @@ std::size_t wrong_among(const std::vector<std::size_t>& witnesses, const StorySo
 std::string operation_words(const OpText& words, const Op& invoked, const Op* done,
                             const std::string& via) {
   constexpr std::size_t kMaxValue = 70;
-  // A call of an API ends with its name, arguments, label, status and answer.
-  if (const Value::List parts = done == nullptr ? Value::List() : done->value.items();
-      parts.size() == 5 && std::ranges::all_of(parts, &Value::is_text) &&
-      invoked.value.items().size() == 3) {
-    return fmt::format("{} {}{} returns {} {}", printable(parts[0].text()),
-                       abridged(parts[1].text(), kMaxValue), via, printable(parts[3].text()),
-                       abridged(parts[4].text(), kMaxValue));
+  if (OpText::is_api_call(invoked) && done != nullptr && !words.result(invoked, *done).empty()) {
+    return fmt::format("{}{} returns {}", abridged(words.argument(*done), kMaxValue), via,
+                       abridged(words.result(invoked, *done), kMaxValue));
   }
   const std::string argument = words.argument(invoked);
   std::string call = printable(invoked.f.name());
@@ -130,8 +127,8 @@ bool name_transaction(const Evidence& evidence, std::size_t invoked, const std::
 // Says what became of a write that a read has missed.
 enum class Fate : std::uint8_t { seen_later, gone, unclear };
 
-// The write is gone if nothing has replaced it, and the healed cluster still does not return it. A
-// single read of a cluster may have hit a node that lags.
+// The write seems gone if nothing has replaced it, and the healed cluster still does not return it.
+// A single read of a cluster may have hit a node that lags.
 Fate fate_of_write(const Op& write, std::size_t missing_read, const StorySources& sources) {
   const History& history = sources.history;
   const Value written = write.f == f::kCas ? write.value.items().back() : write.value;
@@ -154,6 +151,23 @@ Fate fate_of_write(const Op& write, std::size_t missing_read, const StorySources
     is_missed_in_the_end |= is_healed;
   }
   return is_missed_in_the_end && (misses > 1 || sources.nodes == 1) ? Fate::gone : Fate::unclear;
+}
+
+// Unless all nodes are known to hold the same in the end, others may have what a read has missed.
+bool have_same_data(const StorySources& sources) {
+  std::set<std::string> nodes;
+  std::map<std::string, std::set<std::string>> data;  // by part
+  for (const Op& op : sources.history) {
+    const auto marks = ContentsMark::all_of(op);
+    if (!marks) continue;
+    nodes.clear();
+    data.clear();
+    for (const ContentsMark& mark : *marks)
+      nodes.insert(mark.node), data[mark.part].insert(mark.data);
+  }
+  const auto is_one = [](const auto& part) { return part.second.size() == 1; };
+  return sources.nodes == 1 ||
+         (std::cmp_equal(nodes.size(), sources.nodes) && std::ranges::all_of(data, is_one));
 }
 
 struct MissedWrite {
@@ -184,9 +198,14 @@ FailureStory::Step operation_step(const StorySources& sources, const OpText& wor
   const Op& invoked = sources.history[position];
   const Op* const done = completion_of(sources.history, position);
   const int nodes = sources.nodes_with_clients;
-  const std::string lane = node_name(nodes > 0 ? invoked.process % nodes : kClients);
-  const std::string via = nodes > 0 ? " via " + lane : "";
   const bool has_ended = done != nullptr && done->type != OpType::info;
+  const std::string answering = has_ended && done->type == OpType::ok && sources.answering_node
+                                    ? sources.answering_node(invoked.time, done->time)
+                                    : "";
+  const bool is_known = node_named(answering).value_or(sources.nodes) < sources.nodes;
+  const std::string lane =
+      is_known ? answering : node_name(nodes > 0 ? invoked.process % nodes : kClients);
+  const std::string via = is_known ? " at " + lane : nodes > 0 ? " via " + lane : "";
   FailureStory::Step step{has_ended ? done->time : invoked.time,
                           Kind::operation,
                           operation_words(words, invoked, done, via),
@@ -199,6 +218,7 @@ FailureStory::Step operation_step(const StorySources& sources, const OpText& wor
   step.detail += fmt::format("process {}", invoked.process);
   if (has_ended) step.detail += fmt::format(", sent at {:.3f} s", to_seconds(invoked.time));
   step.began = invoked.time;
+  step.is_answered_there = is_known;
   // No single transaction of a cycle is to blame.
   const bool is_of_anomaly =
       sources.evidence != nullptr && name_transaction(*sources.evidence, position, via, step);
@@ -235,7 +255,8 @@ std::string title_of(const Finding& finding, const StorySources& sources) {
   const std::optional<MissedWrite> missed = missed_write_of(finding, sources);
   if (!missed) return title_of(finding);
   const Fate fate = missed->fate;
-  if (fate == Fate::gone) return "Lost write";
+  if (fate == Fate::gone)
+    return have_same_data(sources) ? "Lost write" : "Stale read or lost write";
   const auto between =
       std::span(sources.history).subspan(missed->write, missed->read - missed->write);
   const bool has_restart = std::ranges::any_of(between, [](const Op& op) {

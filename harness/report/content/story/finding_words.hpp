@@ -17,7 +17,7 @@ namespace faultline::storytelling {
 std::string title_of(const Finding& finding);
 // Does the same, but also tells a lost write from a stale read by what clients saw later.
 std::string title_of(const Finding& finding, const StorySources& sources);
-// Returns the step of the acknowledged write, if the finding says that one is gone.
+// Returns the step of the acknowledged write, if the finding suggests that one is gone.
 std::optional<FailureStory::Step> lost_write_of(const Finding& finding,
                                                 const StorySources& sources);
 

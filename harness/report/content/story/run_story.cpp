@@ -160,25 +160,27 @@ class StoryTeller {
 
   void add_failure(const std::vector<Step>& operations) {
     for (const Step& step : operations) all().push_back({step, kAlwaysTold});
-    const bool has_own_nodes = sources_.nodes_with_clients > 0;
-    if (!operations.empty() && !has_own_nodes) story_.lanes.push_back(node_name(kClients));
+    const Names clients{node_name(kClients)};
+    if (std::ranges::count(operations, clients, &Step::lanes) > 0)
+      story_.lanes.push_back(clients.front());
     const auto wrong = std::ranges::find(operations, Kind::failure, &Step::kind);
     if (wrong == operations.end()) {
       add_finding(finding_, end_);
       return;
     }
-    // The history does not say which node has answered, so the title names both likely ones.
+    // Only a trace says which node has answered. Otherwise the title names both likely ones.
     Names leaders = story_.lanes;
     std::erase_if(leaders,
                   [&](const auto& node) { return !leads_at(sources_.leaders, node, wrong->at); });
     if (sources_.nodes == 1) leaders.clear();
-    const bool is_at_leader = leaders == wrong->lanes;
-    if (has_own_nodes) {
-      story_.title += fmt::format(", seen by a client of {}{}", is_at_leader ? "the leader " : "",
-                                  wrong->lanes.front());
+    if (wrong->lanes != clients) {
+      story_.title += wrong->is_answered_there ? ", answered by " : ", seen by a client of ";
+      story_.title += wrong->lanes.front();
     }
-    if (!leaders.empty() && !is_at_leader)
-      story_.title += " (last known leader: " + listed(leaders) + ")";
+    if (!leaders.empty()) {
+      story_.title +=
+          fmt::format(" (last known leader{}: {})", leaders.size() > 1 ? "s" : "", listed(leaders));
+    }
     suspects_.push_back(wrong->lanes.front());
     std::ranges::copy(leaders, std::back_inserter(suspects_));
   }

@@ -2,6 +2,7 @@
 // schedule and random faults. It changes no verdict. Pure functions.
 #pragma once
 
+#include <functional>
 #include <optional>
 #include <string>
 #include <vector>
@@ -25,6 +26,8 @@ struct StorySources {
   const Evidence* evidence = nullptr;
   const Explanation* explanation = nullptr;
   std::vector<RunEvent> log = {};  // These are the lines of real programs, log by log.
+  // Returns the node that has answered an operation with these times, or an empty text.
+  std::function<std::string(Time invoked, Time completed)> answering_node = nullptr;
 };
 
 // Returns about a dozen steps that end with the first finding, or nullopt if the run has none.

@@ -103,7 +103,7 @@ class TimelineBuilder {
                (&invoked == &done && done.f != kStrike)) {
       done.f == kStartMessages ? add_rules(at, done, before) : add_fault(at, invoked, done);
     }
-    timeline_.changes.push_back({at, &done, conditions_in(cluster_)});
+    timeline_.changes.push_back({at, &done, conditions_in(cluster_), cluster_.cut()});
   }
 
   void add_leaders() {
@@ -214,7 +214,7 @@ class TimelineBuilder {
                                                      : "across a snapshot and a restart";
     tell(at, Kind::event, {"compare the answers " + what, occasion, nodes_, done.error.name()},
          done, false);
-    timeline_.changes.push_back({at, &done, conditions_in(cluster_)});
+    timeline_.changes.push_back({at, &done, conditions_in(cluster_), cluster_.cut()});
   }
 
   // The step of the new leader is there already.

@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/core/faults/op_nodes.hpp"
 #include "harness/core/op.hpp"
 #include "harness/report/failure_story.hpp"
 #include "harness/report/run_page.hpp"
@@ -32,6 +33,7 @@ struct Timeline {
     Time at = 0;
     const Op* op = nullptr;
     std::map<std::string, Condition> conditions;
+    LinkSet cut;
   };
   std::vector<Candidate> candidates;
   std::vector<Change> changes;  // They are in order of time.

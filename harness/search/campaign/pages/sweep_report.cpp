@@ -83,13 +83,15 @@ std::string sweep_progress(const Campaign& campaign, const std::vector<RunRecord
                            std::size_t jobs) {
   const sweep::Coverage coverage = sweep::coverage_of(campaign, records);
   const std::size_t cases = coverage.cases.done;
+  if (!campaign.is_only_sweep) {  // It seldom tries all cases, so it gets no bar.
+    const auto seeds = std::ranges::count_if(records, [](const auto& one) { return !one.swept; });
+    return fmt::format("{} of {}, {}, {}", coverage.scenarios.done,
+                       counted(coverage.scenarios.all, "scenario"), counted(cases, "case"),
+                       counted(static_cast<std::size_t>(seeds), "seed"));
+  }
   const std::string bar =
       coverage.knows_cases ? bar_of({cases, cases + coverage.left_in_shard}) + " cases"
                            : bar_of(coverage.scenarios) + " scenarios, " + counted(cases, "case");
-  if (!campaign.is_only_sweep) {
-    const auto seeds = std::ranges::count_if(records, [](const auto& one) { return !one.swept; });
-    return bar + ", " + counted(static_cast<std::size_t>(seeds), "seed");
-  }
   const double left = coverage.cpu_seconds_left() / static_cast<double>(jobs);
   return bar + (left > 0 ? fmt::format(", about {} left", rough_time(left)) : "");
 }

@@ -160,6 +160,15 @@ TEST(RunEvents, ALeaderThatIsEndedLeadsNoMore) {
   }
 }
 
+TEST(RunEvents, ALeaderThatWasReplacedDuringAFaultIsKnownToLeadOnlyUntilThatFault) {
+  const Value cut = Value::List{"one", "n1>n2 n2>n1 n2>n3 n3>n2"};
+  Story story;
+  story.does(10, "leader", "n2").does(20, "start-partition", cut).does(30, "stop-partition");
+  EXPECT_EQ(leaders_of(story.history()).at(0).until, kNever);
+  story.does(40, "start-partition", cut).does(90, "leader", "n1");
+  EXPECT_EQ(leaders_of(story.history()).at(0).until, 41);
+}
+
 TEST(RunEvents, ALeaderThatStandsStillLeadsAgainUnlessAnotherOneDid) {
   Story story;
   story.does(10, "leader", Value::List{"n2", 4})

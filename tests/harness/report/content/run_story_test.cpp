@@ -58,9 +58,13 @@ TEST(RunStory, AStaleReadHasItsLeadersItsFaultAndBothOperations) {
 }
 
 TEST(RunStory, ItsTitleTellsALostWriteFromAStaleRead) {
-  const auto title_after = [](const char* fault, const std::vector<Value>& last_reads) {
+  const auto title_after = [](const char* fault, const std::vector<Value>& last_reads,
+                              const char* data_of_n3 = "old") {
     Story run;
     run.writes(10, 11).does(20, fault, "n2").reads(30, 31).does(40, "healed");
+    run.does(
+        45, "compare-nodes",
+        List{List{"n1", "", 1, "old"}, List{"n2", "", 1, "old"}, List{"n3", "", 1, data_of_n3}});
     History history = run.history();
     for (const Value& value : last_reads) {
       const Op read{50, 1, f::kRead, OpType::invoke, {}, {}, {}};
@@ -70,6 +74,7 @@ TEST(RunStory, ItsTitleTellsALostWriteFromAStaleRead) {
     return told(history, R"({"kind": "stale-read", "events": [0, 1, 5]})").title;
   };
   EXPECT_THAT(title_after("restart", {Value(), Value()}), StartsWith("Lost write"));
+  EXPECT_THAT(title_after("pause", {Value(), Value()}, "new"), StartsWith("Stale read or lost"));
   EXPECT_THAT(title_after("restart", {}), StartsWith("Stale read or lost write"));
   EXPECT_THAT(title_after("restart", {Value(), 1}), StartsWith("Stale read,"));
   EXPECT_THAT(title_after("pause", {}), StartsWith("Stale read,"));
