@@ -3,7 +3,7 @@ name: faultline
 on:
   pull_request:
   schedule:
-    - cron: "17 3 * * *"  # every night, with more seeds, and fresh ones
+    - cron: "17 3 * * *"  # every night
 
 permissions:
   contents: read
@@ -16,7 +16,9 @@ jobs:
       # Build your system here.
       - uses: OWNER/faultline@main  # the repository that you take Faultline from
         with:
-          args: >-
-            test --target ./mystore
-            --test-count ${{ github.event_name == 'schedule' && 50 || 3 }}
-            --seed ${{ github.event_name == 'schedule' && 'random' || 1 }}
+          args: test regressions
+      - if: github.event_name == 'schedule'
+        uses: OWNER/faultline@main
+        with:
+          args: campaign --target ./mystore --for 20m --seed random
+          artifact: search
