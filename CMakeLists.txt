@@ -1,4 +1,4 @@
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 option(FAULTLINE_FUZZ "Build the fuzz targets instead of the tests; needs clang++" OFF)
 if(FAULTLINE_FUZZ)
   find_program(FAULTLINE_CLANG clang++)
@@ -19,9 +19,10 @@ option(FAULTLINE_WERROR "Treat warnings as errors" OFF)
 option(FAULTLINE_COVERAGE "Instrument for coverage" OFF)
 set(FAULTLINE_SANITIZE "" CACHE STRING "Sanitizers, e.g. address,undefined or thread")
 
-set(CMAKE_CXX_STANDARD 20)
+set(CMAKE_CXX_STANDARD 23)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
+set(CMAKE_CXX_SCAN_FOR_MODULES OFF)  # There are none, and the scan would preprocess every file.
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 if(PROJECT_IS_TOP_LEVEL)
   # Our assertions stay on: a wrong verdict is worse than a crash. Those of Boost are in the hot
@@ -118,6 +119,10 @@ function(faultline_library name)
   endif()
   if(ARG_COLD)
     target_compile_options(${name} PRIVATE $<$<CONFIG:Release>:-O1>)
+    # -O2 implies this, and g++ refuses a header that was precompiled with another setting of it.
+    if(CMAKE_CXX_COMPILER_ID STREQUAL GNU AND CMAKE_SYSTEM_PROCESSOR STREQUAL x86_64)
+      target_compile_options(${name} PRIVATE $<$<CONFIG:Release>:-munroll-only-small-loops>)
+    endif()
   endif()
   if(ARG_HEADERS)
     string(REPLACE "faultline_" "" word ${name})

@@ -6,6 +6,9 @@ ARG BASE=debian:13
 FROM $BASE AS build
 # After an upgrade the mirror has the sources of all libraries that go into the archive.
 RUN apt-get update && apt-get upgrade -y
+# The launcher takes GCC and CMake from conda-forge if Debian's are too old.
+RUN apt-get install -y --no-install-recommends ca-certificates
+COPY --from=mambaorg/micromamba:2 /bin/micromamba /usr/local/bin/
 COPY . /src
 RUN /src/faultline package && mkdir /packages /opt/faultline && \
     cp /src/build/release/package/*.deb /src/build/release/package/*.tar.gz /packages && \

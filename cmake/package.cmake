@@ -16,6 +16,8 @@ as a C++ library.")
 set(CPACK_DEBIAN_FILE_NAME DEB-DEFAULT)
 set(CPACK_DEBIAN_PACKAGE_SECTION devel)
 set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS ON)
+# A compiler may have brought its own libgcc_s, which is in no package.
+set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS_PRIVATE_DIRS /lib/${CMAKE_LIBRARY_ARCHITECTURE})
 # Not recommended, as that would be installed with it, and Debian starts the service at once;
 # `faultline doctor --install` does not. The others are for programs that use the library.
 set(CPACK_DEBIAN_PACKAGE_SUGGESTS "etcd-server, cmake, g++, libboost-dev (>= 1.81) | \

@@ -11,9 +11,9 @@ esac
 # The columns: what needs it, how to find it, Debian's package, conda-forge's, and its name. The
 # versions from conda-forge are fixed where a new one is likely to break the build.
 dependencies="\
-program compiler                    g++                gxx=15                g++ 12 or newer
+program compiler                    g++                gxx=16                g++ 16 or newer
 program bin/ar                      binutils           binutils              GNU binutils
-program cmake                       cmake              cmake                 CMake 3.25 or newer
+program cmake                       cmake              cmake=4.4             CMake 4.4 or newer
 program bin/ninja                   ninja-build        ninja                 Ninja
 program boost                       $boost_package     libboost-headers=1.91 Boost 1.81 or newer
 program include/fmt/format.h        libfmt-dev         fmt=12                fmt
@@ -32,12 +32,13 @@ program include/google/protobuf/message.h libprotobuf-dev libprotobuf=3.21   lib
 program include/google/protobuf/compiler/parser.h libprotoc-dev libprotobuf=3.21 libprotoc
 program d3-axis                     node-d3-axis       d3=5                  d3-axis 1 (npm)
 program d3-selection                node-d3-selection  d3=5                  d3-selection 1 (npm)
-tests   bin/python3                 python3            python                Python 3
+python  python                      python3-venv       python=3.15           Python 3.15 or newer
 tests   include/gtest/gtest.h       libgtest-dev       gtest                 GoogleTest
 tests   include/gmock/gmock.h       libgmock-dev       gmock                 GoogleMock
 bench   include/benchmark/benchmark.h libbenchmark-dev benchmark             Google Benchmark
 bench   include/CLI/CLI.hpp         libcli11-dev       cli11                 CLI11"
 conda_prefix=$build/conda
+toolchain=$build/toolchain
 
 is_at_least() { [ "$(printf '%s\n' "$1" "$2" | sort -V | head -n 1)" = "$2" ]; }  # VERSION LEAST
 
@@ -50,8 +51,9 @@ find_file() {  # PATH...: prints the first of them that exists below one of the 
 
 is_present() {  # the second column
   case $1 in
-    compiler) is_at_least "$(${CXX:-c++} -dumpversion 2>/dev/null)" 12 ;;
-    cmake) is_at_least "$(cmake --version 2>/dev/null | sed -n '1s/.* //p')" 3.25 ;;
+    compiler) is_at_least "$(${CXX:-c++} -dumpversion 2>/dev/null)" 16 ;;
+    cmake) is_at_least "$(cmake --version 2>/dev/null | sed -n '1s/.* //p')" 4.4 ;;
+    python) is_at_least "$(python3 --version 2>/dev/null | sed 's/.* //')" 3.15 ;;
     boost) header=$(find_file include/boost/version.hpp) &&
       is_at_least "$(sed -n 's/^#define BOOST_VERSION //p' "$header")" 108100 ;;
     d3-*) find_file "share/nodejs/$1" "share/javascript/$1" "lib/node_modules/$1" \
@@ -138,12 +140,14 @@ install_optional() {
   return 1
 }
 
-# ---- conda-forge. Its compiler does not see the system's libraries, so it supplies all or nothing.
+# ---- conda-forge. If the system has the libraries, it supplies only the tools that are too old
+# there, in $toolchain. Otherwise it supplies everything, in $conda_prefix.
 
 # Makes the build use the packages from conda-forge, if it has any. Call it in a subshell: the
 # systems under test must not find these programs.
 use_conda() {
   prefixes="$(echo "${CMAKE_PREFIX_PATH:-}" | tr : ' ') /usr/local /usr"
+  [ ! -d "$toolchain/bin" ] || export PATH="$toolchain/bin:$PATH"
   [ -d "$conda_prefix/conda-meta" ] || return 0
   export PATH="$conda_prefix/bin:$PATH" CMAKE_PREFIX_PATH="$conda_prefix"
   export CXX="$conda_prefix/bin/g++"
@@ -152,24 +156,65 @@ use_conda() {
 
 find_conda() { conda=$(command -v micromamba || command -v mamba || command -v conda); }
 
+install_in_prefix() {  # PREFIX SPEC...
+  into=$1 verb=install
+  shift
+  [ -d "$into/conda-meta" ] || { verb=create; rm -rf "$into"; }
+  "$conda" $verb -y -p "$into" --override-channels -c conda-forge "$@" >>"$log" 2>&1 && return
+  [ $verb = install ] || rm -rf "$into"
+  die 255 "${conda##*/} failed; see $log: $(tail -n 5 "$log")"
+}
+
+only_tools_are_missing() {
+  [ ! -d "$conda_prefix/conda-meta" ] || return
+  for spec in $missing_conda; do
+    case $spec in gxx=* | cmake=* | python=*) ;; *) return 1 ;; esac
+  done
+}
+
+# Makes $toolchain/bin/c++, which compiles against the system's headers and libraries.
+install_compiler() {  # VERSION
+  case $(uname -m) in aarch64) platform=linux-aarch64 ;; *) platform=linux-64 ;; esac
+  install_in_prefix "$toolchain/gxx" "gxx_impl_$platform=$1"
+  multiarch=$(uname -m)-linux-gnu
+  cat >"$toolchain/bin/c++" <<END
+#!/bin/sh
+exec "$toolchain/gxx/bin/$(uname -m)-conda-linux-gnu-g++" --sysroot=/ -B/usr/lib/$multiarch \\
+  -idirafter /usr/include/$multiarch -static-libstdc++ -static-libasan -static-libubsan "\$@"
+END
+  chmod +x "$toolchain/bin/c++"
+}
+
+# Each tool has a prefix of its own, so that the compiler does not see the libraries of the others.
+install_tools() {
+  mkdir -p "$toolchain/bin"
+  say "installing$missing_conda from conda-forge into $toolchain ..."
+  for spec in $missing_conda; do
+    case $spec in
+      gxx=*) install_compiler "${spec#*=}"; continue ;;
+      cmake=*) names='cmake cpack ctest' ;;
+      python=*) names=python3 ;;
+    esac
+    install_in_prefix "$toolchain/${spec%=*}" "$spec"
+    for name in $names; do ln -sf "../${spec%=*}/bin/$name" "$toolchain/bin"; done
+  done
+}
+
+install_everything() {
+  say "installing the compiler and the libraries from conda-forge into $conda_prefix ..."
+  # shellcheck disable=SC2046
+  install_in_prefix "$conda_prefix" $(echo "$dependencies" | while read -r use _ _ spec _; do
+    case " $uses " in *" $use "*) echo "$spec" ;; esac
+  done)
+}
+
 install_with_conda() {
   find_conda || return
   glibc=$(getconf GNU_LIBC_VERSION 2>/dev/null)
   is_at_least "${glibc#glibc }" 2.34 ||
     die 254 "a build needs glibc 2.34 or newer, and this system has ${glibc:-none};" \
       "the archive runs here, see docs/installing.md"
-  specs=$(echo "$dependencies" | while read -r use _ _ spec _; do
-    case " $uses " in *" $use "*) echo "$spec" ;; esac
-  done)
-  verb=install
-  [ -d "$conda_prefix/conda-meta" ] || { verb=create; rm -rf "$conda_prefix"; }
-  say "installing the compiler and the libraries from conda-forge into $conda_prefix ..."
-  if ! "$conda" $verb -y -p "$conda_prefix" --override-channels -c conda-forge $specs \
-    >>"$log" 2>&1; then
-    [ $verb = install ] || rm -rf "$conda_prefix"
-    die 255 "${conda##*/} failed; see $log: $(tail -n 5 "$log")"
-  fi
-  [ $verb = install ] || rm -f "$build"/*/CMakeCache.txt  # they name another compiler
+  if only_tools_are_missing; then install_tools; else install_everything; fi
 }
 
 # provide USE...: returns when the build has all that these uses need, or exits.
@@ -191,4 +236,5 @@ provide() {
     die 254 "install them with their headers, or put micromamba, mamba or conda into PATH" \
       "to get them from conda-forge"
   use_conda
+  hash -r
 }

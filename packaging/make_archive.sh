@@ -22,7 +22,9 @@ cmake --install "$build" --component program --prefix "$top" >/dev/null
 strip -o "$top/bin/faultline" "$build/bin/faultline-portable"
 mkdir -p "$libraries" "$licences/common-licenses"
 
-loaded=$(ldd "$build/bin/faultline" | sed -n 's|^[^/]*\(/.*\) (0x.*|\1|p')
+# A compiler may have brought its own run-time libraries, but those of the system suffice.
+loaded=$(LD_LIBRARY_PATH=/usr/lib/x86_64-linux-gnu ldd "$build/bin/faultline" |
+  sed -n 's|^[^/]*\(/.*\) (0x.*|\1|p')
 # The C library may load the host's modules for names of users and hosts (NSS). Those must find
 # our other parts of it, and not the host's.
 libc=$(echo "$loaded" | grep '/libc\.so')
@@ -61,7 +63,7 @@ cp -L /usr/share/common-licenses/* "$licences/common-licenses"
 cat >"$licences/README" <<END
 The libraries in lib/faultline are unchanged copies from the packages of
 $(sed -n 's/^PRETTY_NAME="\(.*\)"/\1/p' /etc/os-release). Boost, nlohmann/json, libarchive,
-libnghttp2, libprotobuf and D3 are compiled into the program.
+libnghttp2, libprotobuf and D3 are compiled into the program, and so is GCC's C++ library.
 Each package has its copyright file here, and common-licenses has the texts that those refer to.
 
 Some libraries, among them the GNU C Library and libssh, are under the GNU LGPL. They are linked

@@ -3,11 +3,26 @@
 # shellcheck shell=sh disable=SC2046,SC2086,SC2154,SC2034  # lists are split into words
 
 # `./faultline lint` is the first step of CI, so ccache is there before anything is compiled.
-developer_packages="ccache git clang-format clang-tidy shellcheck flake8 mypy"
+developer_packages="ccache git clang-format-22 clang-tidy-22 shellcheck"
 # The core tests need none of these.
-test_packages="python3-jsonschema python3-yaml python3-selenium chromium chromium-driver \
-openssh-client nftables iptables iproute2 procps sudo musl-tools unzip libarchive-tools curl \
-python3-grpcio python3-pip python3-venv fish ksh tcsh zsh groff-base gdb $developer_packages"
+test_packages="chromium chromium-driver openssh-client nftables iptables iproute2 procps sudo \
+musl-tools unzip libarchive-tools curl python3-pip python3-venv fish ksh tcsh zsh groff-base gdb \
+$developer_packages"
+venv=$build/python  # The presets put it at the front of the tests' PATH.
+
+make_venv() {
+  ! "$venv/bin/python3" -c '' 2>/dev/null || return 0
+  (provide python && python3 -m venv --clear "$venv" >>"$log" 2>&1) ||
+    say "Python cannot make the virtual environment $venv; see $log"
+}
+
+install_python_packages() {
+  make_venv
+  ! cmp -s "$root/tests/requirements.txt" "$venv/requirements.txt" || return 0
+  say 'installing the Python packages of the tests and linters ...'
+  if "$venv/bin/python3" -m pip install -r "$root/tests/requirements.txt" >>"$log" 2>&1
+  then cp "$root/tests/requirements.txt" "$venv"; else say "pip failed; see $log"; fi
+}
 
 # Prints the packages of those programs that the machine may have from elsewhere, and has not.
 absent_tools() {
@@ -19,11 +34,13 @@ absent_tools() {
 install_developer_packages() {
   install_optional $developer_packages $(command -v node >/dev/null || echo nodejs) ||
     say "$obstacle"
+  install_python_packages
 }
 
 install_test_packages() {
   : >"$log"
   install_optional $test_packages $(absent_tools) || say "some tests will be skipped; $obstacle"
+  install_python_packages
   # On a machine that somebody keeps, this package would leave a daemon running.
   if [ -n "${CI:-}" ]; then
     (install_optional docker.io)
@@ -62,6 +79,7 @@ install_delve() {  # Debian's is older than the Go that most people have.
 }
 
 prepare_core_tests() {
+  [ -n "$no_install" ] || make_venv
   (build core_tests) || exit
   [ -n "$no_install" ] || install_etcd
 }

@@ -92,12 +92,8 @@ function(faultline_test name)
     PROPERTIES ${properties} TIMEOUT ${limit} COST ${cost})
 endfunction()
 
-# The tests prefer the system's Python. Debian's packages are for that one, and it starts ten times
-# as fast as a shim of pyenv. The presets put the folder of this link at the front of PATH.
-find_program(FAULTLINE_PYTHON NAMES python3 HINTS /usr/bin REQUIRED)
-set(python ${FAULTLINE_PYTHON})
-file(MAKE_DIRECTORY ${CMAKE_CURRENT_BINARY_DIR}/python)
-file(CREATE_LINK ${python} ${CMAKE_CURRENT_BINARY_DIR}/python/python3 SYMBOLIC)
+# ./faultline makes this virtual environment, with the packages of requirements.txt.
+find_program(python python3 HINTS ${PROJECT_SOURCE_DIR}/build/python/bin NO_CACHE REQUIRED)
 
 # python_test(name ARGUMENTS...): a test that Python runs in the current source folder. unittest
 # needs -v to say why it skips something.

@@ -23,6 +23,12 @@ jobs:
         with:
           fetch-depth: 0  # The linters compare with the commit in .ci/linted.
 
+      # The launcher takes GCC, CMake and Python from conda-forge, since Debian's are too old.
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          micromamba-binary-path: /usr/local/bin/micromamba
+          init-shell: none
+
       # An entry cannot be replaced, so each commit has its own and starts from the newest one.
       - id: cache
         uses: actions/cache/restore@v6

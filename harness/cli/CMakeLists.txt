@@ -97,6 +97,8 @@ set_source_files_properties(${job_texts} PROPERTIES SKIP_UNITY_BUILD_INCLUSION O
 faultline_units(faultline_cli 20)
 add_executable(faultline main.cpp)
 target_link_libraries(faultline PRIVATE faultline_cli faultline_options)
+# The compiler may be newer than the system for which the program is packaged.
+target_link_options(faultline_cli INTERFACE $<$<CONFIG:Release>:-static-libstdc++>)
 
 # What is installed beside the program comes from its own lists, so it is made anew with it.
 set(printed ${PROJECT_BINARY_DIR}/printed)

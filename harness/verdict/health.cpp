@@ -50,8 +50,8 @@ std::vector<DownNode> down_nodes(const CheckedRun& run) {
     DownNode node{std::move(*mark), i, std::nullopt, std::move(record.log.last_lines)};
     for (const NodeDeath& death : record.deaths) {
       const auto end = death.mark.end();
-      node.first_exit = end && end->is_success() ? node.first_exit.value_or(death.at)
-                                                 : std::optional<Time>();
+      node.first_exit =
+          end && end->is_success() ? node.first_exit.value_or(death.at) : std::optional<Time>();
     }
     if (node.mark.why.empty() && !record.deaths.empty()) {
       node.death = std::move(record.deaths.back());

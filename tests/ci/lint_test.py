@@ -14,10 +14,9 @@ CLEAN = "".join(f"int answer_{i}() {{\n  return {i};\n}}\n" for i in range(10))
 
 class LintTest(unittest.TestCase):
     def setUp(self) -> None:
-        for linter in ("clang-format", "clang-tidy"):
-            if b"version 14." not in subprocess.run(f"{linter} --version", shell=True,
-                                                    capture_output=True).stdout:
-                self.skipTest(f"{linter} 14 is not installed")
+        for linter in ("clang-format-22", "clang-tidy-22"):
+            if shutil.which(linter) is None:
+                self.skipTest(f"{linter} is not installed")
         scratch = tempfile.TemporaryDirectory()
         self.addCleanup(scratch.cleanup)
         self.scratch = Path(scratch.name)
@@ -57,11 +56,10 @@ class LintTest(unittest.TestCase):
         self.assertEqual(ended.returncode, code, ended.stdout)
         return ended.stdout
 
-    def path_with_clang_tidy(self, script: str, version: int = 14) -> str:
+    def path_with_clang_tidy(self, script: str) -> str:
         """Returns a PATH in which a script stands in for clang-tidy."""
-        program = self.scratch / "clang-tidy"
-        program.write_text(f'#!/bin/sh\n[ "$1" != --version ] || exec echo version {version}.0\n'
-                           + script)
+        program = self.scratch / "clang-tidy-22"
+        program.write_text("#!/bin/sh\n" + script)
         program.chmod(0o755)
         return f"{self.scratch}:{os.environ['PATH']}"
 
@@ -142,8 +140,6 @@ class LintTest(unittest.TestCase):
             self.assertIn("no time left for harness/new.cpp", output)
         output = self.lint(1, PATH=self.path_with_clang_tidy("exit 139"))
         self.assertIn("ended with 139 on harness/new.cpp", output)
-        output = self.lint(1, PATH=self.path_with_clang_tidy("", version=19))
-        self.assertIn("clang-tidy is not version 14", output)
         self.write("harness/new.cpp", "unknown first();\n")
         self.assertIn("cannot compile harness/new.cpp", self.lint(1))
 

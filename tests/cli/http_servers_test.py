@@ -157,11 +157,11 @@ steps:
         self.expect_that_only_a_loss_is_invalid(["python3", "{target}/server.py"])
 
     def test_grpc(self):
-        if subprocess.run(["/usr/bin/python3", "-c", "import grpc"]).returncode != 0:
-            self.skipTest("python3-grpcio is not installed")
+        if subprocess.run(["python3", "-c", "import grpc"]).returncode != 0:
+            self.skipTest("grpcio is not installed")
         self.write("notes/server.py", GRPC_SERVER)
         self.write("notes/notes.proto", PROTO)
-        self.expect_that_only_a_loss_is_invalid(["/usr/bin/python3", "{target}/server.py"],
+        self.expect_that_only_a_loss_is_invalid(["python3", "{target}/server.py"],
                                                 api={"proto": "notes.proto", "reads": ["list"]})
 
 

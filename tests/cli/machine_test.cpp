@@ -19,12 +19,9 @@ struct MachineTest : testing::Test {
   Program program;
 
   void SetUp() override {
-    const Ended found = program.shell(
-        "for p in /usr/bin/python3 python3; do\n"
-        "  $p -c 'from jsonschema import Draft202012Validator' && echo $p && break\n"
-        "done");
-    python_ = found.out.substr(0, found.out.find('\n'));
-    if (python_.empty()) GTEST_SKIP() << "needs Debian's python3-jsonschema";
+    if (program.shell("python3 -c 'import jsonschema'").code != 0) {
+      GTEST_SKIP() << "needs Python's jsonschema";
+    }
   }
 
   // Every line of `text` (or all of it) is what the schema calls `what`; with --none: none is.
@@ -33,8 +30,8 @@ struct MachineTest : testing::Test {
     program.write("documents", text);
     const std::string source = source_root();
     const Ended ended =
-        program.shell(python_ + " " + source + "/tests/cli/validate_json.py " + option + " " +
-                      source + "/harness/report/results.schema.json " + what + " documents");
+        program.shell("python3 " + source + "/tests/cli/validate_json.py " + option + " " + source +
+                      "/harness/report/results.schema.json " + what + " documents");
     EXPECT_EQ(ended.code, 0) << ended.err << text.substr(0, 2000);
   }
 
@@ -47,9 +44,6 @@ struct MachineTest : testing::Test {
     EXPECT_EQ(json::parse(lines_of(ended.out).back()),
               json::parse(slurp(program.latest("results.json"))));
   }
-
- private:
-  std::string python_;
 };
 
 TEST_F(MachineTest, ResultsOfEveryTargetAndWorkloadFitTheSchema) {

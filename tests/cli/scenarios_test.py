@@ -235,7 +235,7 @@ class Schema(WithFile):
             import jsonschema
             import yaml
         except ImportError:
-            self.skipTest("needs Debian's python3-jsonschema and python3-yaml")
+            self.skipTest("needs jsonschema and PyYAML")
         schema = json.loads((ROOT / "harness/scenario/scenario.schema.json").read_text())
         validator = jsonschema.Draft202012Validator(schema)
         for row in self.result("list scenarios")["scenarios"]:

@@ -58,7 +58,7 @@ RUST_NODE = """fn main() {
 RUST_PACKAGE = """[package]
 name = "node"
 version = "0.1.0"
-edition = "2021"
+edition = "2024"
 [dependencies]
 antithesis_sdk = "=0.4.0"
 [profile.dev]

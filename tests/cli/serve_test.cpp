@@ -120,14 +120,13 @@ TEST(Serve, TheListIsAsTheSchemaSays) {
   const auto valid = [&](const Json& document, const std::string& option = "") {
     program.write("list.json", document.dump());
     const std::string source = source_root();
-    return program.shell("/usr/bin/python3 " + source + "/tests/cli/validate_json.py " + option +
-                         " " + source +
-                         "/harness/report/results.schema.json served-runs list.json");
+    return program.shell("python3 " + source + "/tests/cli/validate_json.py " + option + " " +
+                         source + "/harness/report/results.schema.json served-runs list.json");
   };
   Json list = serving.json("/api/runs");
   EXPECT_EQ(list["runs"].size(), 5U);
   const Ended ended = valid(list);
-  if (ended.code == 77) GTEST_SKIP() << "needs Debian's python3-jsonschema";
+  if (ended.code == 77) GTEST_SKIP() << "needs Python's jsonschema";
   EXPECT_EQ(ended.code, 0) << ended.err;
   EXPECT_EQ(valid(serving.json("/api/runs?newest=2")).code, 0);
   list["runs"][0]["surprise"] = 1;

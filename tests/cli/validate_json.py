@@ -3,7 +3,7 @@
 
 WHAT names one of its $defs; each FILE has a document a line, or is one document. Ends with 0 if
 all are valid (with --none: if none is), with 1 and the first that is not as expected otherwise,
-with 77 if there is no python3-jsonschema.
+with 77 if jsonschema is not installed.
 """
 import json
 import sys

@@ -1,6 +1,6 @@
 # An outside project that uses the installed library. It is no part of Faultline's build: the test
 # `consumer` (run.cmake) installs what was built, and builds this against it.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(consumer LANGUAGES CXX)
 
 find_package(faultline 0.1 REQUIRED)

@@ -2,7 +2,7 @@
 # library from a git repository. That has nothing but what the library needs, and packages that only
 # the program needs are not to be found. Needs BUILD, SOURCE, SCRATCH,
 # GENERATOR, COMPILER and FLAGS, too.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 include(${CMAKE_CURRENT_LIST_DIR}/run_command.cmake)
 
 file(REMOVE_RECURSE ${SCRATCH})

@@ -1,7 +1,7 @@
 # The test `consumer`: installs the build into a scratch prefix, moves that elsewhere, and builds
 # and runs the project beside this file against it. Needs BUILD, SOURCE, SCRATCH, GENERATOR,
 # COMPILER and FLAGS.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 include(${CMAKE_CURRENT_LIST_DIR}/run_command.cmake)
 
 file(REMOVE_RECURSE ${SCRATCH})

@@ -5,6 +5,7 @@ their arguments.
 """
 import os
 import pty
+import re
 import shutil
 import subprocess
 import tempfile
@@ -86,10 +87,10 @@ class Dependencies(unittest.TestCase):
         self.assertTrue(self.launch("test --help", 0).startswith("program test --help"))
 
     def test_it_lists_what_is_missing_or_too_old(self) -> None:
-        self.fake("c++", "echo 11")
-        self.fake("cmake", "echo cmake version 3.100.0")
+        self.fake("c++", "echo 15")
+        self.fake("cmake", "echo cmake version 4.10.0")
         output = self.launch("list", 254)
-        self.assertIn("needs: g++ 12 or newer, GNU binutils, Ninja", output)
+        self.assertIn("needs: g++ 16 or newer, GNU binutils, Ninja", output)
         self.assertIn("micromamba", output)
 
     def test_conda_forge_steps_in_for_apt_get(self) -> None:
@@ -102,6 +103,20 @@ class Dependencies(unittest.TestCase):
         prefix = self.here / "build/conda"
         self.assertRegex(self.calls("mamba")[0], f"-p {prefix} .*-c conda-forge gxx.* fmt.* d3")
         self.assertEqual(self.calls("cmake"), [f"cmake with {prefix}/bin/g++ and {prefix}"])
+        self.assertEqual(output.splitlines()[-1], f"program list {self.bin}", "PATH is the user's")
+
+    def test_conda_forge_supplies_only_the_tools_if_the_system_has_the_libraries(self) -> None:
+        table = self.here / "packaging/dependencies.sh"
+        table.write_text(re.sub(r"(?m)^program (?!compiler|cmake).*\n", "", table.read_text()))
+        (self.bin / "ln").symlink_to(shutil.which("ln") or "ln")
+        self.fake("mamba", CONDA)
+        self.fake("ninja", 'exec "${0%/*}/../build/toolchain/cmake/bin/ninja" "$@"')
+        self.fake("c++", "echo 12")
+        output = self.launch("list", 0)
+        self.assertEqual([call.split()[-1] for call in self.calls("mamba")],
+                         ["gxx_impl_linux-64=16", "cmake=4.4"])
+        self.assertEqual(self.calls("cmake"), ["cmake with  and "], "it has no prefix of conda's")
+        self.assertIn("--sysroot=/ ", (self.here / "build/toolchain/bin/c++").read_text())
         self.assertEqual(output.splitlines()[-1], f"program list {self.bin}", "PATH is the user's")
 
     def test_an_old_c_library_is_refused_before_the_download(self) -> None:
@@ -131,13 +146,13 @@ class Dependencies(unittest.TestCase):
         log = self.here / "build/build.log"
         self.assertIn("program doctor --install /", log.read_text())
         self.assertNotIn("--target", log.read_text())
-        self.assertIn("gtest", self.calls("mamba")[0])
+        self.assertIn("gtest", self.calls("mamba")[-1])
         self.assertNotRegex(" ".join(self.calls("sudo") + self.calls("mamba")),
                             "chromium|golang|clang|benchmark|cli11")
         (self.here / "calls").unlink()
         self.launch("selftest --all", 0)
         self.assertRegex(self.calls("sudo")[0], "apt-get .*install .*chromium .*golang-go")
-        self.assertIn("benchmark", self.calls("mamba")[0])
+        self.assertIn("benchmark", " ".join(self.calls("mamba")))
         self.assertIn("program doctor --install /", log.read_text())
         self.assertIn("--target consul", log.read_text())
 

@@ -15,7 +15,7 @@ cp "${1%/*}/tests/skips.py" tests
 cp -R "${1%/*}/packaging" .
 
 cat >CMakeLists.txt <<'END'
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(slow NONE)
 foreach(step 1 2 3)
   add_custom_command(OUTPUT step${step} DEPENDS ${CMAKE_SOURCE_DIR}/harness/words ${previous}

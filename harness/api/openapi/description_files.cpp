@@ -122,25 +122,25 @@ void reject(const Element& place, std::string message) {
   throw BadDescription{&place, std::move(message)};
 }
 
-const Element& field(const Element& parent, const std::string& key) {
+const Element& field(const Element& parent, std::string_view key) {
   static const Element kMissing;
   const auto it = parent.find(key);
   return it == parent.end() ? kMissing : *it;
 }
 
-const Element& object_field(const Element& parent, const std::string& key) {
+const Element& object_field(const Element& parent, std::string_view key) {
   const Element& value = field(parent, key);
   if (!value.is_null() && !value.is_object()) reject(value, "this must be an object");
   return value;
 }
 
-const Element& list_field(const Element& parent, const std::string& key) {
+const Element& list_field(const Element& parent, std::string_view key) {
   const Element& value = field(parent, key);
   if (!value.is_null() && !value.is_array()) reject(value, "this must be a list");
   return value;
 }
 
-const std::string& text_field(const Element& parent, const std::string& key) {
+const std::string& text_field(const Element& parent, std::string_view key) {
   static const std::string kEmpty;
   const Element& value = field(parent, key);
   if (value.is_null()) return kEmpty;

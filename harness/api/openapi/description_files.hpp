@@ -7,6 +7,7 @@
 #include <map>
 #include <nlohmann/json.hpp>
 #include <string>
+#include <string_view>
 #include <unordered_map>
 
 namespace faultline::api::openapi {
@@ -26,10 +27,10 @@ struct BadDescription {
 
 // These return null or "" if `parent` is not an object or lacks the key. All but the first throw if
 // the value has another type.
-const Element& field(const Element& parent, const std::string& key);
-const Element& object_field(const Element& parent, const std::string& key);
-const Element& list_field(const Element& parent, const std::string& key);
-const std::string& text_field(const Element& parent, const std::string& key);
+const Element& field(const Element& parent, std::string_view key);
+const Element& object_field(const Element& parent, std::string_view key);
+const Element& list_field(const Element& parent, std::string_view key);
+const std::string& text_field(const Element& parent, std::string_view key);
 
 // Returns true if `parent` has the value `true` for the key.
 bool is_set(const Element& parent, const std::string& key);

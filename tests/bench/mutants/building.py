@@ -18,9 +18,9 @@ Record = dict[str, Any]
 
 HERE = Path(__file__).resolve().parent
 LIBRARY = "vendor/go.etcd.io/raft/v3"
-# The library needs Go 1.23. An older Go, such as that of Debian 12, downloads this one.
-MIN_GO = (1, 23)
-TOOLCHAIN = "golang.org/toolchain@v0.0.1-go1.23.12.linux-amd64"
+# The modules need Go 1.27. An older Go, such as that of Debian 12, downloads this one.
+MIN_GO = (1, 27)
+TOOLCHAIN = "golang.org/toolchain@v0.0.1-go1.27.5.linux-amd64"
 
 # These files have the protocol and the storage of each subject.
 MUTATED = {

@@ -1,6 +1,6 @@
 # Builds and installs the library from the git repository REPOSITORY, apart from what uses it: the
 # project above, which finds it where it was installed.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(external LANGUAGES CXX)
 
 include(ExternalProject)

@@ -1,6 +1,6 @@
 # An outside project that builds the library among its own targets, from the git repository
 # REPOSITORY.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(fetched LANGUAGES CXX)
 
 include(FetchContent)
