@@ -64,7 +64,7 @@ void add_messages_to_report(const StoredRun& done, const TestPlan& plan) {
     return;
   try {
     const History history = read_history(done.run).ops;
-    if (stop_reason(history) == kInterrupted) return;
+    if (history.empty() || history.back().error == kInterrupted) return;
     std::optional<ScheduledTest> scheduled;
     if (const Result<Source> file = Source::open(done.run.file(kScheduleFile)))
       scheduled = require<UsageError>(read_schedule(*file, plan.versions));

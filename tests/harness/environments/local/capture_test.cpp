@@ -23,7 +23,7 @@ class CaptureTest : public testing::Test {
  protected:
   std::string path() const { return directory_ / "packets.pcap"; }
   std::unique_ptr<Capture> create(const CaptureLimits& limits = {}) const {
-    return std::move(*Capture::create(path(), limits));
+    return *Capture::create(path(), limits);
   }
 
  private:
@@ -101,7 +101,7 @@ TEST(Capture, SaysWhereItCannotWrite) {
 
 TEST(Capture, CountsAsMissingWhatADiskDoesNotTake) {
   if (!std::filesystem::exists("/dev/full")) GTEST_SKIP() << "/dev/full is missing";
-  const auto capture = std::move(*Capture::create("/dev/full"));
+  const auto capture = *Capture::create("/dev/full");
   for (int i = 0; i < 3; ++i) capture->record(kStart, packet(980));
   EXPECT_EQ(capture->missing(), 3U);
   capture->record(kStart, packet(980));

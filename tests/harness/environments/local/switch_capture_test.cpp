@@ -78,7 +78,7 @@ TEST_P(SwitchCaptureTest, TellsWhatIsMissing) {
   if (!std::filesystem::exists("/dev/full")) GTEST_SKIP() << "/dev/full is missing";
   auto ports = open_node_ports(2, GetParam());
   if (!ports) GTEST_SKIP() << ports.error().message;
-  SwitchedNetwork network(std::move(*ports), std::move(*Capture::create("/dev/full")));
+  SwitchedNetwork network(std::move(*ports), *Capture::create("/dev/full"));
   EXPECT_EQ(network.control().missing_in_capture(), 0U);
   const auto from = network.socket(0, SOCK_DGRAM);
   const auto to = network.socket(1, SOCK_DGRAM);
