@@ -119,9 +119,12 @@ function(faultline_library name)
   endif()
   if(ARG_COLD)
     target_compile_options(${name} PRIVATE $<$<CONFIG:Release>:-O1>)
-    # -O2 implies this, and g++ refuses a header that was precompiled with another setting of it.
+    # With -O1, g++ takes the frames of Asio's coroutines for a mismatch of new and delete.
+    target_compile_options(${name} PRIVATE $<$<CXX_COMPILER_ID:GNU>:-Wno-mismatched-new-delete>)
+    # -O2 implies these, and g++ refuses a header that was precompiled with other settings of them.
     if(CMAKE_CXX_COMPILER_ID STREQUAL GNU AND CMAKE_SYSTEM_PROCESSOR STREQUAL x86_64)
-      target_compile_options(${name} PRIVATE $<$<CONFIG:Release>:-munroll-only-small-loops>)
+      target_compile_options(${name} PRIVATE
+        "$<$<CONFIG:Release>:-munroll-only-small-loops;-mvzeroupper>")
     endif()
   endif()
   if(ARG_HEADERS)

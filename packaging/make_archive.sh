@@ -41,8 +41,10 @@ owner() {  # FILE: prints its package, which may know it with or without /usr
 }
 cached() { sed -n "s/^$1:[A-Z]*=//p" "$build/CMakeCache.txt"; }
 echo "$loaded" | while read -r library; do
-  cp "$library" "$libraries"
-  owner "$library"
+  # A newer version may lie beside that of the package, and have taken over its link.
+  file=$(dpkg-query -S "$library.*" 2>/dev/null | sed -n '1s/.*: //p')
+  cp "${file:-$library}" "$libraries/${library##*/}"
+  owner "${file:-$library}"
 done >"$work/packages"
 # These are compiled into the program.
 for file in "$(cached Boost_INCLUDE_DIR)/boost/version.hpp" \

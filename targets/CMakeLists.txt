@@ -31,8 +31,6 @@ faultline_library(faultline_target_parts
 # Requests to nodes that speak HTTP.
 faultline_library(faultline_http COLD SOURCES engine/http_connection.cpp engine/node_requests.cpp
   LINK faultline_core faultline_node_link)
-# With -O1, g++ 12 takes the frames of Asio's coroutines for a mismatch of new and delete.
-target_compile_options(faultline_http PRIVATE $<$<CXX_COMPILER_ID:GNU>:-Wno-mismatched-new-delete>)
 
 # Where the versions of real programs come from.
 set(FAULTLINE_INSTALL_SCRIPT ${CMAKE_CURRENT_BINARY_DIR}/install_script.cpp)
@@ -232,6 +230,3 @@ faultline_library(faultline_etcd COLD
     etcd/watch_plan.cpp
     ${FAULTLINE_ETCD_BUGS}
   LINK faultline_environments faultline_http faultline_target_parts faultline_versions)
-# g++ 12 takes the new and the delete of a coroutine's frame for two that do not fit.
-target_compile_options(faultline_etcd PRIVATE
-  $<$<CXX_COMPILER_ID:GNU>:-Wno-mismatched-new-delete>)

@@ -39,8 +39,6 @@ faultline_library(faultline_api COLD SOURCES
   pages.cpp
   twin/twin_client.cpp
   LINK faultline_checkers faultline_generators faultline_json)
-# With -O1, g++ 12 takes the frames of Asio's coroutines for a mismatch of new and delete.
-target_compile_options(faultline_api PRIVATE $<$<CXX_COMPILER_ID:GNU>:-Wno-mismatched-new-delete>)
 
 # Boost.Regex takes long to compile, and this way only once.
 faultline_library(faultline_patterns COLD LIGHT SOURCES draw/pattern_texts.cpp LINK faultline_core)

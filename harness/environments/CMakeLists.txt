@@ -71,9 +71,6 @@ faultline_library(faultline_environments COLD SOURCES
   remote/packet_delay.cpp
   remote/packet_rules.cpp
   LINK faultline_sim)
-# g++ 12 takes the new and the delete of a coroutine's frame for two that do not fit.
-target_compile_options(faultline_environments PRIVATE
-  $<$<CXX_COMPILER_ID:GNU>:-Wno-mismatched-new-delete>)
 
 add_subdirectory(compose)
 add_subdirectory(images)

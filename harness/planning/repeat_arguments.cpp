@@ -46,7 +46,7 @@ std::string repeat_arguments(const TestPlan& plan) {
              : ~option_set(&TestPlan::scenario_name);
   Request whole = Request::of(plan, all);
   // A swarm would draw the settings that the plan lacks. It has no other effect here.
-  if (plan.swarm && !gives(whole)) whole.set(&TestPlan::swarm, false);
+  if (plan.swarm && complete_plan(whole) && !gives(whole)) whole.set(&TestPlan::swarm, false);
   return arguments(whole);
 }
 

@@ -48,6 +48,3 @@ faultline_library(faultline_scenario COLD SOURCES
   verb.cpp
   LINK faultline_checkers faultline_run faultline_yaml)
 target_sources(faultline_scenario PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/shipped_files.cpp)
-# With -O1, g++ 12 takes the frames of Asio's coroutines for a mismatch of new and delete.
-target_compile_options(faultline_scenario PRIVATE
-  $<$<CXX_COMPILER_ID:GNU>:-Wno-mismatched-new-delete>)

@@ -194,8 +194,12 @@ TEST_F(CheckTest, WithoutMemoryThereIsNoVerdict) {
     text += "{:process " + std::to_string(i) + " :type :invoke :f :write :value 1}\n";
   }
   program.write("big", text);
-  // Enough to start (20 MB) and to map the file (20 MB), too little for its ops.
-  const Ended ended = program.shell("ulimit -v 46000; \"$P\" check big");
+  // The limit is 30 MB above what the program needs to start. That suffices to map the file, which
+  // has 20 MB, but not for its ops.
+  const Ended ended = program.shell(
+      "kb=20000\n"
+      "until (ulimit -v $kb; \"$P\" --version) >/dev/null 2>&1; do kb=$((kb + 2000)); done\n"
+      "ulimit -v $((kb + 30000)); \"$P\" check big");
   EXPECT_EQ(ended.code, 2) << ended.out << ended.err;
   EXPECT_THAT(ended.err, HasSubstr("big: out of memory, so there is no verdict"));
 }

@@ -9,6 +9,7 @@ from effort import scaled
 from scratch_target import ScratchTarget, main
 
 WRITER = ["sh", "-c", "echo up; while echo 1 >>log; sync log; sleep 2; do :; done"]
+BUSY_WRITER = [word.replace("sleep 2", "sleep 0.25") for word in WRITER]
 # The node n1 leads, and says so every second. The node n2 takes over after a long silence.
 STANDBY = """
 import select, socket, sys, time
@@ -47,13 +48,14 @@ class Series(ScratchTarget):
 
 
 class Survival(Series):
-    def drawn(self, survives, count):
+    def drawn(self, survives, count, options="", start=WRITER):
         """Returns the nemeses of many seeds, their kinds of power failures, and their histories."""
-        self.describe(nodes=3, start=WRITER, survives=survives)
+        self.describe(nodes=3, start=start, survives=survives)
         nemeses, power, histories = set(), set(), ""
         for seed in range(1, count + 1):
             # In so short a run every trap may wait in vain, which makes its verdict unknown.
-            self.run_any(f"test --target ./kv --env virtual --seed {seed} --rate 5 --time-limit 4")
+            self.run_any(f"test --target ./kv --env virtual --seed {seed} --rate 5 --time-limit 4 "
+                         + options)
             plan = json.loads((self.here / "results/latest/test.json").read_text())
             nemeses.update(plan["nemeses"])
             power.add(plan.get("power-failure", "any"))
@@ -66,11 +68,13 @@ class Survival(Series):
         self.assertIn(ended.returncode, (0, 2), ended.stdout + ended.stderr)
 
     def test_a_store_in_memory_is_killed_only_on_request(self):
-        nemeses, power, histories = self.drawn([], scaled(12))
+        nemeses, power, _ = self.drawn([], scaled(8))
         self.assertLessEqual(nemeses, {"partition", "partition-clients", "packet", "pause", "stall",
                                        "point", "hold", "slow-disk", "message"})
         self.assertEqual(power, {"none"})
-        self.assertRegex(histories, '"(pause|isolate)-(before|after)"')
+        # A trap needs a node that writes often. It then strikes, but does not end the program.
+        _, _, histories = self.drawn([], 3, "--nemesis point", BUSY_WRITER)
+        self.assertRegex(histories, r'"info","strike",null,\["(pause|isolate|delay)')
         for log in self.here.glob("results/kv-*/2*/n?.log"):
             self.assertEqual(log.read_text().splitlines().count("up"), 1, log)
         self.runs("--nemesis kill --rate 5 --time-limit 4")

@@ -34,6 +34,7 @@ me, how, manner = sys.argv[1:]
 other = "10.99.0.2" if me == "n1" else "10.99.0.1"
 udp = socket.socket(type=socket.SOCK_DGRAM)
 udp.bind(("", 7000))
+sys.stdout = open(1, "w", buffering=8192)  # Python's own buffer would not fill in so short a run.
 print("up", flush=True)
 for index in range(1, 999):
     if me == "n1":

@@ -306,7 +306,12 @@ class Steering(Searches):
         self.run_program(command, 1)
         last = self.records("c")[-1]
         self.assertIn(name, last["avoided"])
-        self.assertEqual(last["verdict"], "valid")
+        # The other call that sets a title may still fail.
+        self.run_program(last["repeat"], (0, 1))
+        history = (self.here / "results/latest/history.jsonl").read_text()
+        call = name.removeprefix("argument:").removesuffix("/title")
+        self.assertNotRegex(history, rf'"invoke".*"{call}".*title')
+        self.assertRegex(history, r'"invoke".*Ticket".*team')
         said = self.run_program("test --target tickets --env virtual --avoid argument:a/b", 254)
         self.assertIn("no write has such an optional argument", said.stderr)
 

@@ -52,7 +52,7 @@ export FAULTLINE_NO_INSTALL=1
 [ ! -e steps ] || fail "it built more than the first test needs"
 
 ./faultline selftest --sanitized >out 2>&1 || fail "the sanitized tests: $(cat out)"
-grep -q '0 tests failed out of 6' out || fail "it did not run the unit tests: $(cat out)"
+grep -q '100% tests passed.* out of 6' out || fail "it did not run the unit tests: $(cat out)"
 [ ! -e steps ] || fail "it built more than the sanitized tests need"
 [ "$(tail -n 1 out)" = '  skipped partly: a part' ] || fail "it did not list a skip: $(cat out)"
 touch broken
@@ -104,7 +104,7 @@ expect_selftest() {
   code=0
   ./faultline selftest "$@" >out 2>&1 || code=$?
   built=$(cd build/release && echo ./*.built | sed 's|\./||g; s|\.built||g')
-  actual="$code, $built, $(sed -n 's/.* tests failed out of //p' out)"
+  actual="$code, $built, $(sed -n 's/.* tests passed.* out of //p' out)"
   [ "$actual" = "$expected" ] || fail "selftest $*: $actual instead of $expected: $(cat out)"
 }
 expect_selftest 1 core 1

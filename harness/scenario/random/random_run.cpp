@@ -80,7 +80,7 @@ class RandomRun final : public Director {
   bool is_healed() const { return parts_.nemesis->healing().empty(); }
   // Heals are counted, too.
   bool is_spent() const {
-    return budget_.is_spent_by_faults() && faults_ >= 2 * SyscallBudget::kMinFaults;
+    return budget_.is_spent_by_faults() && faults_ / 2 >= SyscallBudget::kMinFaults;
   }
 
   // First the cluster is seen to work for a while.

@@ -63,8 +63,7 @@ class Walker {
     if (meanings_of("hold").empty()) std::erase(untried, "hold");
     rng_.shuffle(untried);
     // A search may cut a walk short, and only few walks have `lag`. The last one is used first.
-    std::stable_partition(untried.begin(), untried.end(),
-                          [](const auto& one) { return one != "lag"; });
+    std::ranges::stable_partition(untried, [](const auto& one) { return one != "lag"; });
     std::vector<std::string> nemeses;  // It has each one once for each of its rules.
     for (const std::string& name : untried) {
       if (!is_among(name, kLongFaults))

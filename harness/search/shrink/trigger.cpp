@@ -62,7 +62,7 @@ class TriggerSearch {
     const api::Call* const last = length > 0 ? call_of(steps[length - 1]) : nullptr;
     if (last == nullptr || last->is_read) return {};
     const Draft shortest = beginning(length);
-    const api::Call& call = lightest_needed(shortest, *last);
+    const api::Call& call = *lightest_needed(shortest, last);
     std::vector<std::string> names{avoided_call(call.name)};
     if (const std::string argument = needed_argument(shortest, call); !argument.empty())
       names.insert(names.begin(), std::string(kAvoidedArgument) + argument);
@@ -104,12 +104,12 @@ class TriggerSearch {
   // The last call may be an everyday one, which only shows what a rarer call has done. The weights
   // in the description say which calls a search can best do without. Calls are added in the order
   // of their first use, and the first one stays, since most others depend on what it has made.
-  const api::Call& lightest_needed(const Draft& draft, const api::Call& last) {
+  const api::Call* lightest_needed(const Draft& draft, const api::Call* last) {
     const StepList& steps = draft.scenario.steps;
     std::vector<const api::Call*> lighter;
     for (const Step& step : steps) {
       const api::Call* const call = call_of(step);
-      if (call != nullptr && !call->is_read && call->weight < last.weight &&
+      if (call != nullptr && !call->is_read && call->weight < last->weight &&
           std::ranges::count(lighter, call) == 0)
         lighter.push_back(call);
     }
@@ -119,7 +119,7 @@ class TriggerSearch {
         return std::ranges::count(std::span(lighter).subspan(count), call_of(steps[position])) == 0;
       }));
     });
-    return needed == 0 ? last : *lighter[needed - 1];
+    return needed == 0 ? last : lighter[needed - 1];
   }
 
   const api::Call* first_success() const {
@@ -133,8 +133,8 @@ class TriggerSearch {
   Draft with_arguments(const Draft& draft, const api::Call& call,
                        const std::function<bool(const std::string&)>& keeps) const {
     StepList steps = draft.scenario.steps;
-    const auto step = std::find_if(steps.rbegin(), steps.rend(),
-                                   [&](const Step& one) { return call_of(one) == &call; });
+    const auto step = std::ranges::find_if(steps.rbegin(), steps.rend(),
+                                           [&](const Step& one) { return call_of(one) == &call; });
     if (step == steps.rend() || !step->has("with")) return draft;
     Json arguments = api::json_or_text(step->get("with").text());
     keep_arguments(call.name, arguments, keeps);

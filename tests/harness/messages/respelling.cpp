@@ -107,7 +107,11 @@ Json Respelling::entries_of(const SentMessage& message) const {
     if (protocol_ == Protocol::paxos && !has("map")) put_index(item, "slot", entry.index);
     put(item, protocol_ == Protocol::raft ? "command" : "value",
         fmt::format("put {}", entry.digest));
-    if (has("tuples") && !has("no zeros")) item = Json::array_t(item.begin(), item.end());
+    if (has("tuples") && !has("no zeros")) {
+      Json::array_t values;  // A constructor would subtract the object's iterators, which throws.
+      for (const Json& value : item) values.push_back(value);
+      item = std::move(values);
+    }
     if (all.is_array()) all.push_back(item);
     if (all.is_object()) all[std::to_string(entry.index - (has("from zero") ? 1 : 0))] = item;
   }

@@ -20,8 +20,8 @@ constexpr std::size_t kLengthInGo = 6;  // of which these are moved
 constexpr std::uint32_t kAnswered[] = {
     SYS_read,      SYS_write,  SYS_readv,    SYS_futex,   SYS_epoll_wait, SYS_epoll_pwait,
     SYS_nanosleep, SYS_sendto, SYS_recvfrom, SYS_sendmsg, SYS_recvmsg,    SYS_timerfd_settime};
-constexpr std::uint32_t kSkipped[] = {SYS_rt_sigaction, SYS_close, SYS_ioctl,
-                                      SYS_fcntl,        SYS_fstat, SYS_newfstatat};
+constexpr std::uint32_t kSkipped[] = {SYS_rt_sigaction, SYS_close,      SYS_ioctl, SYS_fcntl,
+                                      SYS_fstat,        SYS_newfstatat, SYS_stat};
 constexpr std::size_t kLoadNumber = 5;  // bytes, which are moved
 
 bool loads_one_of(Code code, std::span<const std::uint32_t> numbers) {

@@ -89,23 +89,24 @@ namespace {
 // The status goes to a place of our own first. If the file is new to us, the call stops after all.
 [[gnu::always_inline]] inline Outcome tell_status(KnownAnswers& known) {
   const KnownAnswers::Registers& its = known.registers;
-  const bool has_path = its.rax == SYS_newfstatat;
+  const bool has_both = its.rax == SYS_newfstatat;  // a descriptor and a path
+  const std::uint64_t path = has_both ? its.rsi : its.rax == SYS_stat ? its.rdi : 0;
   // NOLINTNEXTLINE(cppcoreguidelines-pro-type-member-init): clearing it might call memset().
   struct stat found;
   const auto place = reinterpret_cast<std::uint64_t>(&found);
   const long result =
-      faultline_call_kernel(its.rdi, has_path ? its.rsi : place, place, its.r10, its.rax);
+      faultline_call_kernel(its.rdi, has_both ? its.rsi : place, place, its.r10, its.rax);
   if (result != 0) return skip(known, result);
   const Shortcuts::ToldFile& file = known.shortcuts.slot_of(found.st_ino);
   if (file.device != found.st_dev || file.number != found.st_ino ||
-      !is_told_alike(known, file, has_path ? at<const char>(its.rsi) : nullptr)) {
+      !is_told_alike(known, file, at<const char>(path))) {
     return Outcome::leaves;
   }
   found.st_dev = file.told.device;
   found.st_ino = file.told.number;
   found.st_mtim = found.st_ctim = file.told.changed;
   found.st_atim = file.told.accessed;
-  copy(at<void>(has_path ? its.rdx : its.rsi), &found, sizeof found);
+  copy(at<void>(has_both ? its.rdx : its.rsi), &found, sizeof found);
   return skip(known, 0);
 }
 
@@ -137,7 +138,7 @@ extern "C" [[gnu::section("faultline_inside"), gnu::used]] Outcome faultline_ski
   if (its.rax == SYS_rt_sigaction) note_action(known);
   if (its.rax == SYS_rt_sigaction || is_only_for_kernel(known))
     return skip(known, faultline_call_kernel(its.rdi, its.rsi, its.rdx, its.r10, its.rax));
-  const bool is_status = its.rax == SYS_newfstatat || its.rax == SYS_fstat;
+  const bool is_status = its.rax == SYS_newfstatat || its.rax == SYS_fstat || its.rax == SYS_stat;
   return is_status && known.shortcuts.knows_files ? tell_status(known) : faultline_answer();
 }
 
