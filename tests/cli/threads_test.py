@@ -171,7 +171,8 @@ class Switches(Threads):
         subprocess.run(["rustc", "-g", "--test", "it.rs"], cwd=self.here, check=True)
         # Some seeds fail by a plain switch of threads, with no hold in the test.
         summary = json.loads(self.run_program("run --test-count 100 --json -- ./it", 1).stdout)
-        said = "".join(self.run_program(f"run --seed {seed} -- ./it", 1).stdout
+        search = "run --seed {} --test-count 2 --fail-fast -- ./it"
+        said = "".join(self.run_program(search.format(seed), 1).stdout
                        for seed in summary["groups"][0]["seeds"])
         self.assertIn("`it::adds", said)
         self.assertNotRegex(said, "`test::|run-command via")
