@@ -47,7 +47,7 @@ echo "$loaded" | while read -r library; do
   owner "${file:-$library}"
 done >"$work/packages"
 # These are compiled into the program.
-for file in "$(cached Boost_INCLUDE_DIR)/boost/version.hpp" \
+for file in "$(cached Boost_DIR)/BoostConfig.cmake" \
   "$(cached nlohmann_json_DIR)/nlohmann_jsonConfig.cmake" \
   "$(cached LibArchive_INCLUDE_DIR)/archive.h" \
   "$(cached FAULTLINE_NGHTTP2_INCLUDE_DIR)/nghttp2/nghttp2.h" \

@@ -97,7 +97,8 @@ const Pool& pool_of_cluster(const TestPlan& plan, const TargetEntry& target) {
         (target.recovery_bound && target.recovery_bound(cluster) > cluster.recovery_bound);
     known = {std::move(cluster), target.file, std::move(pool)};
   }
-  known.pool.settings = drawn_settings_of(target, plan);  // They depend on the kind of run.
+  // The settings depend on the kind of run. The pool of an unknown environment stays empty.
+  if (!known.pool.nemeses.empty()) known.pool.settings = drawn_settings_of(target, plan);
   return known.pool;
 }
 

@@ -46,8 +46,7 @@ std::string repeat_arguments(const TestPlan& plan) {
              : ~option_set(&TestPlan::scenario_name);
   Request whole = Request::of(plan, all);
   // A swarm would draw the settings that the plan lacks. It has no other effect here.
-  const Result<TestPlan> drawn = complete_plan(whole);
-  if (plan.swarm && drawn && drawn->settings != plan.settings) whole.set(&TestPlan::swarm, false);
+  if (plan.swarm && !gives(whole)) whole.set(&TestPlan::swarm, false);
   return arguments(whole);
 }
 
