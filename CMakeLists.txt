@@ -1,10 +1,10 @@
 cmake_minimum_required(VERSION 4.4)
 option(FAULTLINE_FUZZ "Build the fuzz targets instead of the tests; needs clang++" OFF)
 if(FAULTLINE_FUZZ)
-  find_program(FAULTLINE_CLANG clang++)
+  find_program(FAULTLINE_CLANG NAMES clang++-22 clang++)
   if(NOT FAULTLINE_CLANG)
     message(FATAL_ERROR "Fuzzing needs clang++ and its libFuzzer, and there is none here; "
-      "on Debian: apt-get install clang")
+      "on Debian: apt-get install clang-22")
   endif()
   set(CMAKE_CXX_COMPILER ${FAULTLINE_CLANG})
 endif()

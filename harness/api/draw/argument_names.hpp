@@ -5,6 +5,7 @@
 #include <string_view>
 
 #include "harness/api/api.hpp"
+#include "harness/api/tested_api.hpp"
 
 namespace faultline::api {
 
