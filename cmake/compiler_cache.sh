@@ -14,4 +14,7 @@ shift
 # Precompiled headers need pch_defines and time_macros. Without include_file_*, ccache refuses a
 # header that was precompiled in the same second. With locale, a different LANG still hits the cache.
 export CCACHE_SLOPPINESS=pch_defines,time_macros,include_file_mtime,include_file_ctime,locale
+# ccache goes by the name, and does not know a script named c++ for GCC. It would then compare the
+# times of the files in a precompiled header, which differ in every clone.
+export CCACHE_COMPILERTYPE=gcc
 exec ccache "$@"
