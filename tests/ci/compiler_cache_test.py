@@ -30,7 +30,10 @@ class CompilerCacheTest(unittest.TestCase):
         scratch = tempfile.TemporaryDirectory()
         self.addCleanup(scratch.cleanup)
         self.here = Path(scratch.name).resolve()
-        self.variables = {"PATH": os.environ["PATH"], "CXX": "g++",
+        compiler = self.here / "c++"  # Its name does not tell ccache which compiler it is.
+        compiler.write_text('#!/bin/sh\nexec g++ "$@"\n')
+        compiler.chmod(0o755)
+        self.variables = {"PATH": os.environ["PATH"], "CXX": str(compiler),
                           "CCACHE_DIR": f"{self.here}/cache"}
 
     def output_of(self, *command):
