@@ -1,5 +1,6 @@
 # Provides what a build needs: from the system, else from apt-get, else from conda-forge.
-# ./faultline reads this file, and gives it say, die, $build, $log, $no_install and $on_terminal.
+# ./faultline reads this file, and gives it say, die, $root, $build, $log, $no_install and
+# $on_terminal.
 # shellcheck shell=sh disable=SC2086,SC2154  # lists are split into words
 
 # Boost must be 1.81 or newer: up to Debian 12 the package without a number is older.
@@ -61,6 +62,13 @@ is_present() {  # the second column
     bin/*) command -v "${1#bin/}" ;;
     *) find_file "$1" ;;
   esac >/dev/null
+}
+
+# Is this CMakeCache.txt for our sources, and for the version of the compiler that is used now?
+is_cache_usable() {  # FILE
+  grep -qxF "CMAKE_HOME_DIRECTORY:INTERNAL=$root" "$1" || return
+  named=$(sed -n 's/^CMAKE_CXX_COMPILER:[A-Z]*=//p' "$1")
+  [ -z "$named" ] || [ "$("$named" -dumpversion 2>&1)" = "$(${CXX:-c++} -dumpversion 2>&1)" ]
 }
 
 # Sets $missing (Debian's packages), $missing_conda and $missing_names for the uses in $uses.
@@ -206,6 +214,7 @@ install_everything() {
   install_in_prefix "$conda_prefix" $(echo "$dependencies" | while read -r use _ _ spec _; do
     case " $uses " in *" $use "*) echo "$spec" ;; esac
   done)
+  [ $verb = install ] || rm -f "$build"/*/CMakeCache.txt  # they name the system's libraries
 }
 
 install_with_conda() {

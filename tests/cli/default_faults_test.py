@@ -68,7 +68,7 @@ class Survival(Series):
         self.assertIn(ended.returncode, (0, 2), ended.stdout + ended.stderr)
 
     def test_a_store_in_memory_is_killed_only_on_request(self):
-        nemeses, power, _ = self.drawn([], scaled(8))
+        nemeses, power, _ = self.drawn([], scaled(12))
         self.assertLessEqual(nemeses, {"partition", "partition-clients", "packet", "pause", "stall",
                                        "point", "hold", "slow-disk", "message"})
         self.assertEqual(power, {"none"})

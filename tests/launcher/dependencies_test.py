@@ -119,6 +119,20 @@ class Dependencies(unittest.TestCase):
         self.assertIn("--sysroot=/ ", (self.here / "build/toolchain/bin/c++").read_text())
         self.assertEqual(output.splitlines()[-1], f"program list {self.bin}", "PATH is the user's")
 
+    def test_a_tree_is_configured_anew_only_for_another_compiler(self) -> None:
+        self.fake("mamba", CONDA.replace("cmake with $CXX and $CMAKE_PREFIX_PATH", "cmake $*"))
+        self.launch("list", 0)
+        compiler = self.here / "build/conda/bin/g++"
+        compiler.write_text("#!/bin/sh\necho 16\n")
+        compiler.chmod(0o755)
+        for version in (16, 12):
+            self.fake("earlier", f"echo {version}")
+            (self.here / "build/release/CMakeCache.txt").write_text(
+                f"CMAKE_HOME_DIRECTORY:INTERNAL={self.here}\n"
+                f"CMAKE_CXX_COMPILER:FILEPATH={self.bin}/earlier\n")
+            self.launch("list", 0)
+            self.assertEqual("--fresh" in self.calls("cmake")[-1], version == 12)
+
     def test_an_old_c_library_is_refused_before_the_download(self) -> None:
         self.fake("conda", CONDA)
         self.fake("getconf", "echo glibc 2.31")
