@@ -84,10 +84,11 @@ std::string last_calls_before(const History& history, std::size_t event, int nod
     const auto call = op.f == kApiCall && op.type != OpType::invoke ? CallOp::of(op) : std::nullopt;
     if (!call) continue;
     text.insert(
-        0, fmt::format("  {:>8.3f} s  {}{} -> {}\n", to_seconds(op.time),
-                       nodes > 0 ? node_name(static_cast<NodeId>(op.process % nodes)) + "  " : "",
-                       excerpt_from(call->name + " " + json_text(call->arguments)),
-                       excerpt_from(call->status.empty() ? op.error.name() : call->status)));
+        0, fmt::format(
+               "  {:>8.3f} s  {}{} -> {}\n", to_seconds(op.time),
+               nodes > 0 ? "via " + node_name(static_cast<NodeId>(op.process % nodes)) + "  " : "",
+               excerpt_from(call->name + " " + json_text(call->arguments)),
+               excerpt_from(call->status.empty() ? op.error.name() : call->status)));
     ++shown;
   }
   return text.empty() ? text : "The last calls were:\n" + text + "\n";

@@ -28,16 +28,6 @@ bool& verbose_flag() {
   return is_given;
 }
 
-// The player marks a line with kWarning if a step has tested less than it says.
-void print_warnings(const RunDirectory& run) {
-  constexpr std::string_view kWarning = "WARNING: ";
-  std::ifstream file(run.file(kStepsFile));
-  for (std::string line; std::getline(file, line);) {
-    if (const std::size_t begin = line.find(kWarning); begin != std::string::npos)
-      fmt::print("note: {}\n", printable(line.substr(begin + kWarning.size())));
-  }
-}
-
 void print_steps(const RunDirectory& run) {
   constexpr std::size_t kMaxLines = 60;
   std::vector<std::string> lines;
@@ -170,6 +160,7 @@ void print_checks(const Judgement& judgement, const TestPlan& plan) {
     }
   }
   print_errors(report);
+  print_avoided(plan);
 }
 
 void print_files_and_commands(const Judgement& judgement, const TestPlan& plan,
@@ -205,8 +196,20 @@ bool is_verbose() {
 }
 
 void print_avoided(const TestPlan& plan) {
-  if (plan.avoided.empty() || plan.avoided.front() == "none") return;
-  fmt::print("avoided: {}\n", printable(fmt::format("{}", fmt::join(plan.avoided, ", "))));
+  std::vector<std::string> names = plan.avoided;
+  std::erase(names, "none");
+  if (!names.empty())
+    fmt::print("avoided: {}\n", printable(fmt::format("{}", fmt::join(names, ", "))));
+}
+
+// The player marks a line with kWarning if a step has tested less than it says.
+void print_warnings(const RunDirectory& run) {
+  constexpr std::string_view kWarning = "WARNING: ";
+  std::ifstream file(run.file(kStepsFile));
+  for (std::string line; std::getline(file, line);) {
+    if (const std::size_t begin = line.find(kWarning); begin != std::string::npos)
+      fmt::print("note: {}\n", printable(line.substr(begin + kWarning.size())));
+  }
 }
 
 void print_judgement(const Judgement& judgement, const TestPlan& plan, const RunDirectory& run) {

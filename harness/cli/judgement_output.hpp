@@ -12,6 +12,8 @@ bool is_verbose();
 
 // Prints a line if the plan has --avoid, since a verdict says nothing about that.
 void print_avoided(const TestPlan& plan);
+// Prints a note for each step of the run that has tested less than it says.
+void print_warnings(const RunDirectory& run);
 
 // Prints the end of a run on standard output: what was not tested, the evidence, the story, the
 // verdict, the report, and the next command. --verbose adds all checks, notes, files and commands.

@@ -276,6 +276,8 @@ class ScheduleFolder {
         has_shown_violation_ ? print_briefly(done.judgement, done.run)
                              : print_judgement(done.judgement, plan, done.run);
         has_shown_violation_ |= verdict == Verdict::invalid && !is_known;
+      } else {
+        print_warnings(done.run);
       }
     }
     flush_output();

@@ -24,8 +24,8 @@ std::string faults(const TestPlan& plan) {
 }
 
 std::string walk_of(const TestPlan& plan) {
-  return fmt::format("a walk of {} with the faults {}",
-                     counted(static_cast<std::size_t>(plan.walk), "round"), faults(plan));
+  return fmt::format("{} with the faults {}",
+                     counted(static_cast<std::size_t>(plan.walk), "random round"), faults(plan));
 }
 
 // The rest of what a swarm draws.

@@ -98,6 +98,7 @@ class MessageTap {
   // An interim report is cheap unless it has a new breach, but its tally may be out of date.
   std::optional<ProtocolReport> report(bool is_interim = false);
   std::optional<Leader> leader();
+  bool reads_raft() const { return setup_.mapping && setup_.mapping->protocol == Protocol::raft; }
   bool reads_logs() const { return setup_.mapping && setup_.mapping->is_printed; }
 
  private:

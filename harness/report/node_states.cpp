@@ -15,6 +15,9 @@
 namespace faultline {
 namespace {
 
+// A longer silence of a leader is the effect of a fault.
+constexpr Duration kMaxHeartbeatInterval = 500 * kMillisecond;
+
 // Thrown inside this file only: what was expected.
 struct Unexpected {
   std::string what;
@@ -138,7 +141,8 @@ class StateReader {
     if (field<bool>(said, "leads")) {
       if (!shown.led)
         shown.led = {node, NodeStates::Phase::leader, at, at, static_cast<std::uint64_t>(term)};
-      shown.pause = std::max(shown.pause, at - std::exchange(shown.led->end, at));
+      const Duration pause = at - std::exchange(shown.led->end, at);
+      if (pause <= kMaxHeartbeatInterval) shown.pause = std::max(shown.pause, pause);
     }
     note({node, at, has_status_ ? shown.progress.term : term, field<std::int64_t>(said, "log"),
           has_status_ ? shown.progress.commit : field<std::int64_t>(said, "commit")});
@@ -146,9 +150,8 @@ class StateReader {
 
   // A leader may step down without a message. So it leads only until its next heartbeat was due.
   void end_leading(Shown& shown, Time at) {
-    constexpr Duration kMaxPause = 500 * kMillisecond;
     if (!shown.led) return;
-    shown.led->end = std::min(at, shown.led->end + std::min(shown.pause, kMaxPause));
+    shown.led->end = std::min(at, shown.led->end + shown.pause);
     shown_leaders_.push_back(*shown.led);
     shown.led.reset();
     shown.pause = 0;

@@ -46,5 +46,6 @@ class Moment(ReportTest):
         self.assertEqual(self.text("#moment-debug"), "", "the simulator has no debugger")
         self.js("faultline.moment.cluster.debug = 'faultline debug RUN';"
                 "faultline.moment.go(arguments[0])", self.steps[0]["at"])
-        self.assertEqual(self.text("#moment-debug code"), "faultline debug RUN --at "
-                         f"{self.steps[0]['at'] / 1e9:.6f} --node {self.old}")
+        self.assertEqual(self.text("#moment-debug code"), "faultline debug RUN --line 1")
+        self.js("faultline.moment.go(1234000)")
+        self.assertEqual(self.text("#moment-debug code"), "faultline debug RUN --at 0.001234")

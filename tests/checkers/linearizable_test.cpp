@@ -334,8 +334,8 @@ TEST(Counterexample, DrawsWhatIsWrongAndSaysWhatIsLeftOut) {
   HistoryBuilder history;
   for (int i = 0; i < 12; ++i) history.done(i % 2, "add", 1);
   const std::string text = check("counter", "0", history.done(7, "read", 11)).text;
-  EXPECT_THAT(text,
-              HasSubstr("which no order of these 13 operations allows.\n\n  process 0  |-add 1-|"));
+  EXPECT_THAT(text, HasSubstr("which no order of these 13 operations allows; when it ran"));
+  EXPECT_THAT(text, HasSubstr(" 12.\n\n  process 0  |-add 1-|"));
   EXPECT_THAT(text, HasSubstr("|=read 11=| <==\n"));
   EXPECT_THAT(text, HasSubstr("\n\n  Not drawn, for lack of space: 4 that began earlier.\n\n---"));
 }

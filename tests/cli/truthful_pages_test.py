@@ -111,12 +111,14 @@ class Terminal(ScratchTarget):
         self.assertIn("message", {row["kind"] for row in rows})
 
     def test_what_was_avoided_is_always_said(self):
-        for test in ("--time-limit 5", "--time-limit 5 --seeds 1-2", "all"):
+        for test in ("--time-limit 5", "--time-limit 5 --verbose", "--time-limit 5 --seeds 1-2",
+                     "all"):
             self.assertIn("\navoided: kill\n", self.run_program(f"test {test} --avoid kill").stdout)
 
     def test_a_step_that_has_tested_nothing_gets_a_note(self):
         self.write("idle.yaml", "steps: [drop: {message: apend}, writes: 2]")
-        self.assertRegex(self.run_program("test idle.yaml").stdout, "note: .*did nothing.*apend")
+        for test in ("idle.yaml", "."):
+            self.assertRegex(self.run_program(f"test {test}").stdout, "note: .*did nothing.*apend")
 
     def test_the_tutorials_stale_read_names_the_node_that_has_answered(self):
         self.need_virtual_time()

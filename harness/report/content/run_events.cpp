@@ -108,14 +108,18 @@ void add_lost_writes(const LostWritesMark& lost, Symbol cause, Time at,
 class SeenLeaders {
  public:
   void see(const Op& op) {
+    // A successor that had won before the heal would have been seen by now.
+    if (op.time - kSecond > healed_) hit_ = healed_ = kNever;
     if (const std::optional<LeaderMark> mark = leader_seen_by(op)) return see_leader(op, *mark);
     if (all_.empty()) return;
     const NodeId leader = node_named(all_.back().node).value_or(kClients);
     const std::optional<FaultOp> fault = FaultOp::of(op);
     const std::optional<DeathMark> death = DeathMark::of(op);
-    if (fault && is_fault_or_cure(op) && fault->is_cure()) hit_ = kNever;
-    if (fault && is_fault_or_cure(op) && !fault->is_cure() && fault->named.contains(leader))
+    if (fault && is_fault_or_cure(op) && fault->is_cure()) healed_ = std::min(healed_, op.time);
+    if (fault && is_fault_or_cure(op) && !fault->is_cure() && fault->named.contains(leader)) {
       hit_ = std::min(hit_, op.time);
+      healed_ = kNever;
+    }
     if (!(fault ? fault->nodes : nodes_of(death ? death->node : "")).contains(leader)) return;
     // A restart that was refused may still name its node.
     const bool was_refused =
@@ -158,6 +162,7 @@ class SeenLeaders {
   bool is_paused_ = false;  // whether the last leader only stands still
   Time asked_ = kNever;     // when a wait or a hand-over last found the leader
   Time hit_ = kNever;       // when a fault hit the last leader, unless it was seen since
+  Time healed_ = kNever;    // the first heal after that fault
 };
 
 // A node's clock: it goes `permille` thousandths as fast as it should since `since`.

@@ -15,11 +15,11 @@ function countUntil(length, timeOf, t) {
   return low;
 }
 
-// Returns the command that opens the debugger at a time, or null if the run has none.
-function debugCommand({cluster}, at, nodes) {
+// Returns the command that opens the debugger, or null if the run has none. At a step of the story,
+// the debugger stops before the node answers or sends, which is earlier than the step's time.
+function debugCommand({cluster}, at, step) {
   if (!cluster?.debug) return null;
-  const node = nodes.find((name) => cluster.nodes.includes(name));
-  return `${cluster.debug} --at ${(at / 1e9).toFixed(6)}${node ? ' --node ' + node : ''}`;
+  return `${cluster.debug} ${step ? `--line ${step}` : `--at ${(at / 1e9).toFixed(6)}`}`;
 }
 
 class Moment {
@@ -87,7 +87,7 @@ class Moment {
         ...this.list('Faults in force', this.faults(t)),
         ...this.list('Open operations', this.openOperations(t)),
         ...this.list('Some messages on their way', this.messages(t))));
-    const command = debugCommand(this.run, t, here.at(-1)?.lanes ?? []);
+    const command = debugCommand(this.run, t, here.at(-1)?.number);
     byId('moment-debug').replaceChildren(...(command ? [commandLine(['debug', command])] : []));
   }
 
@@ -173,10 +173,10 @@ class Moment {
 function addStepTools(run, view) {
   const rows = document.querySelectorAll('#steps .step:not(.step-heads,.step-gap) .step-words');
   rows.forEach((words, i) => {
-    const {at, lanes} = run.story.steps[i];
+    const {at} = run.story.steps[i];
     const button = (name, title, onclick) =>
       element('button', {type: 'button', tabindex: '-1', title, onclick}, name);
-    const command = debugCommand(run, at, lanes);
+    const command = debugCommand(run, at, i + 1);
     words.prepend(element('span', {class: 'step-tools'},
       button('Cluster', 'Show the cluster at this step', () => {
         view.go(at);

@@ -38,6 +38,16 @@ TEST(NodeStates, MessagesShowALeaderOnlyUntilItsNextHeartbeatIsDue) {
                                          std::tuple(0, 900, -1), std::tuple(1, 950, -1)));
 }
 
+TEST(NodeStates, ALongSilenceOfALeaderIsNotTakenForItsHeartbeatInterval) {
+  std::string trace;
+  for (const Time at : {Time{100}, Time{150}, 3 * kSecond}) {
+    trace += R"({"node":0,"says":{"term":2,"leads":true,"log":4,"commit":3},"at":)" +
+             std::to_string(at) + "}\n";
+  }
+  trace += R"({"at":9000000000,"node":1,"is":"down"})";
+  EXPECT_EQ(read(trace + "\n").stretches.at(0).end, 3 * kSecond + 50);
+}
+
 TEST(NodeStates, StretchesOfANodesTime) {
   const NodeStates states = read(R"({"at":1,"node":0,"is":"up"}
 {"at":5,"node":0,"leader":true,"term":2,"commit":7}

@@ -48,7 +48,8 @@ sim::Trace::MessageId Exchange::note_sent(NodeId from, NodeId to, std::string_vi
     is_of_protocol |= std::ranges::any_of(
         write->messages, [](const MessagePtr& one) { return one->kind != MessageKind::other; });
     for (const messages::ReadPtr& message : write->messages) {
-      if (message->group.empty()) trace->says(from, *message);  // Groups have a leader each.
+      // Groups have a leader each.
+      if (tap->reads_raft() && message->group.empty()) trace->says(from, *message);
     }
   }
   if (text.empty() || (!is_of_protocol && is_plain_text(bytes))) text = summarize_message(bytes);

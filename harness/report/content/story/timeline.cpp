@@ -55,6 +55,21 @@ std::map<std::string, Condition> conditions_in(const ClusterState& cluster,
   return conditions;
 }
 
+// Returns the links that carry no message: those of partitions, of nodes that another fault has
+// isolated, and of rules about all messages.
+LinkSet cut_links_in(const ClusterState& cluster) {
+  LinkSet links = cluster.cut();
+  for (const NodeHarm& harm : cluster.harms()) {
+    if (harm.kind != Harm::isolated || harm.cure == kStopPartition) continue;
+    for (const NodeId other : without(cluster.all(), {harm.node}))
+      links.insert({{harm.node, other}, {other, harm.node}});
+  }
+  for (const MessageRule& rule : cluster.message_rules()) {
+    if (rule.kinds.empty() && rule.count == 0) links.insert_range(rule.links);
+  }
+  return links;
+}
+
 // Returns whether `whole` takes all messages on a link that `part` takes there.
 bool covers(const MessageRule& whole, const MessageRule& part) {
   const auto is_among = [](const std::vector<std::string>& kinds) {
@@ -103,7 +118,7 @@ class TimelineBuilder {
                (&invoked == &done && done.f != kStrike)) {
       done.f == kStartMessages ? add_rules(at, done, before) : add_fault(at, invoked, done);
     }
-    timeline_.changes.push_back({at, &done, conditions_in(cluster_), cluster_.cut()});
+    timeline_.changes.push_back({at, &done, conditions_in(cluster_), cut_links_in(cluster_)});
   }
 
   void add_leaders() {
@@ -214,7 +229,7 @@ class TimelineBuilder {
                                                      : "across a snapshot and a restart";
     tell(at, Kind::event, {"compare the answers " + what, occasion, nodes_, done.error.name()},
          done, false);
-    timeline_.changes.push_back({at, &done, conditions_in(cluster_), cluster_.cut()});
+    timeline_.changes.push_back({at, &done, conditions_in(cluster_), cut_links_in(cluster_)});
   }
 
   // The step of the new leader is there already.

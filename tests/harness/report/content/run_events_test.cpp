@@ -165,8 +165,10 @@ TEST(RunEvents, ALeaderThatWasReplacedDuringAFaultIsKnownToLeadOnlyUntilThatFaul
   Story story;
   story.does(10, "leader", "n2").does(20, "start-partition", cut).does(30, "stop-partition");
   EXPECT_EQ(leaders_of(story.history()).at(0).until, kNever);
-  story.does(40, "start-partition", cut).does(90, "leader", "n1");
-  EXPECT_EQ(leaders_of(story.history()).at(0).until, 41);
+  EXPECT_EQ(leaders_of(Story(story).does(40, "leader", "n1").history()).at(0).until, 21)
+      << "the successor may have won before the heal";
+  story.does(5 * kSecond, "start-partition", cut).does(6 * kSecond, "leader", "n1");
+  EXPECT_EQ(leaders_of(story.history()).at(0).until, 5 * kSecond + 1);
 }
 
 TEST(RunEvents, ALeaderThatStandsStillLeadsAgainUnlessAnotherOneDid) {

@@ -13,6 +13,7 @@
 #include "harness/core/hold.hpp"
 #include "harness/report/content/run_events.hpp"
 #include "harness/report/content/story/fault_words.hpp"
+#include "harness/report/content/story/timeline.hpp"
 #include "tests/harness/verdict/story.hpp"
 
 namespace faultline::run_story_test {
@@ -39,6 +40,15 @@ std::vector<std::string> texts(const FailureStory& story) {
 }
 
 constexpr const char* kCrashOfN2 = R"({"kind": "node-crashed", "nodes": ["n2"], "time": 5000})";
+
+TEST(RunStory, LinksAreAlsoCutByALagAndByARuleAboutAllMessages) {
+  const auto cut_by = [](const char* f, const Value& value) {
+    const History history = Story().does(10, f, value).history();
+    return storytelling::timeline_of(history, {"n1", "n2", "n3"}, {}).changes.back().cut;
+  };
+  EXPECT_EQ(cut_by("lag", "n3"), (LinkSet{{0, 2}, {1, 2}, {2, 0}, {2, 1}}));
+  EXPECT_EQ(cut_by("start-messages", List{"drop all n1>n2", "hold vote n2>n3"}), (LinkSet{{0, 1}}));
+}
 
 TEST(RunStory, AStaleReadHasItsLeadersItsFaultAndBothOperations) {
   Story run;
