@@ -125,7 +125,7 @@ std::vector<std::string> command_line(const LaunchingPower& launching, NodeId no
        "--logger=zap", "--log-outputs=stderr"});
   if (options.pre_vote) argv.push_back(fmt::format("--pre-vote={}", *options.pre_vote));
   if (options.has_small_limits)
-    argv.insert(argv.end(), {"--backend-batch-limit=5", "--max-snapshots=2", "--max-wals=2"});
+    argv.insert(argv.end(), {"--backend-batch-limit=5", "--max-wals=2"});
   if (options.object == "watch" && options.history > 0) {
     argv.insert(argv.end(),
                 {"--auto-compaction-mode=periodic",

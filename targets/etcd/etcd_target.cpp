@@ -47,7 +47,7 @@ const std::array kSettings{
             {"default", "on", "off"},
             true},
     Setting{.name = "limits",
-            .doc = "the defaults; or commits of 5 changes, 2 old files, and elections after 0.5 s",
+            .doc = "the defaults; or commits of 5 changes, 2 old logs, and elections after 0.5 s",
             .values = {"usual", "small"},
             .drawn = true,
             .in_scenarios = false},

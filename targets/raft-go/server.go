@@ -296,11 +296,13 @@ func main() {
 	preVote := flag.String("pre-vote", "on", "on or off")
 	padding := flag.Uint("padding", 0, "bytes that are added to each entry")
 	extras := flag.String("extras", "off", "on or off: the optional parts of the library that Consul uses")
+	batch := flag.Int("batch", raft.DefaultConfig().MaxAppendEntries, "the most entries in one message")
 	flag.Parse()
 	config, err := configure(*address, *snapshots, *preVote == "on")
 	if err != nil {
 		log.Fatal(err)
 	}
+	config.MaxAppendEntries = *batch
 	n, err := start(config, *members, *reads, *kind, *extras == "on")
 	if err != nil {
 		log.Fatal(err)

@@ -27,7 +27,8 @@ fi
 changes=100000 kib=65536
 [ "${4:-}" != frequent ] || changes=60 kib=64
 limits=
-[ "${5:-usual}" = usual ] || limits="-Dzookeeper.maxBatchSize=2 -Dzookeeper.txnLogSizeLimitInKb=4
+# The manual asks for a limit of at least twice the preallocated size.
+[ "${5:-usual}" = usual ] || kib=8 limits="-Dzookeeper.maxBatchSize=2 -Dzookeeper.txnLogSizeLimitInKb=16
   -Dzookeeper.commitProcessor.maxReadBatchSize=2 -Dzookeeper.globalOutstandingLimit=10"
 
 # Debian's jars name one another by their installed paths, so those of another version come first.
