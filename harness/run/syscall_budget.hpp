@@ -12,6 +12,11 @@
 
 namespace faultline {
 
+// Returns the value of the kMissedStep with which a budget ends a scenario.
+inline Value steps_beyond_budget() {
+  return Value::List{"the last steps", "--syscall-limit was reached"};
+}
+
 class SyscallBudget {
  public:
   // A run that is cut has at least so many faults, since a single one may use up the budget.
@@ -26,8 +31,8 @@ class SyscallBudget {
   bool is_spent() const { return has_made(plan_.syscall_limit); }
   // A system that starts slowly also pays much for each restart, and for the last checks. So the
   // faults of a run may cost as much as its start has, if the budget was made right after that.
-  bool is_spent_by_faults(int times = 1) const {
-    return has_made(times * std::max<std::int64_t>(plan_.syscall_limit, before_));
+  bool is_spent_by_faults(int percent = 100) const {
+    return has_made(std::max<std::int64_t>(plan_.syscall_limit, before_) * percent / 100);
   }
 
  private:

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <list>
 
+#include "harness/core/api_driver.hpp"
 #include "harness/core/errors.hpp"
 #include "harness/core/hold.hpp"
 #include "harness/core/node_numbering.hpp"
@@ -16,10 +17,14 @@
 namespace faultline::scenario {
 namespace {
 
-// A comparison of answers changes the leader, or restarts the nodes.
+// A comparison of answers may change the leader, or restart the nodes. Holds come beside the
+// faults.
 bool disturbs(const Step& step) {
+  if (step.has("across")) return step.get("across") != Value(kTwinOccasion);
+  if (step.verb == Verb::nemesis && is_about_holds(Symbol::of(plain_text(step.get("function")))))
+    return false;
   const VerbForm::Kind kind = verb_of(step).kind;
-  return kind == VerbForm::Kind::fault || kind == VerbForm::Kind::action || step.has("across");
+  return kind == VerbForm::Kind::fault || kind == VerbForm::Kind::action;
 }
 
 // The sequel of a trap has a stage and a player of its own. The first stage is then no longer asked
@@ -95,9 +100,11 @@ class ScriptedRun final : public Director {
     if (is_surveyed() && std::ranges::count(setup_.plan.nemeses, kHoldNemesis) > 0)
       surveyor_->include_places();
     const SyscallBudget& budget = budget_.emplace(setup_.plan, *setup_.parts.environment);
+    // A twin repeats all calls several times, so it needs its part of the budget.
+    const int percent_of_budget = has_twin(scenario()) ? 40 : 100;
     for (std::size_t i = 0; i < scenario().steps.size(); ++i) {
       const Step& step = scenario().steps[i];
-      if (budget.is_spent_by_faults() && may_leave_out(i)) {
+      if (budget.is_spent_by_faults(percent_of_budget) && may_leave_out(i)) {
         if (!is_cut_) co_await record_cut(stage_);
         continue;
       }
@@ -124,23 +131,26 @@ class ScriptedRun final : public Director {
     if (!std::exchange(is_cut_, true))
       player_.note("WARNING: the other steps are left out, since --syscall-limit is reached");
     if (setup_.plan.is_walk()) co_return;
-    const Op missed =
-        invocation(kMissedStep, Value::List{"the last steps", "--syscall-limit was reached"});
+    const Op missed = invocation(kMissedStep, steps_beyond_budget());
     co_await stage.inject(missed);
   }
 
   bool may_cut() { return trap_ == nullptr && scenario().is_lenient; }
 
-  // A twin checks only the calls before a comparison, so the last step of its walk is played.
+  // With a twin, one fault is enough. But the twin is there to check the calls that follow that
+  // fault, and the last step is its comparison.
   bool may_leave_out(std::size_t position) {
-    return may_cut() && faults_ >= SyscallBudget::kMinFaults &&
-           (position + 1 < scenario().steps.size() || !has_twin(scenario()));
+    if (!may_cut()) return false;
+    if (!has_twin(scenario())) return faults_ >= SyscallBudget::kMinFaults;
+    const std::vector<Step>& steps = scenario().steps;
+    return position + 1 < steps.size() &&
+           (is_cut_ || (faults_ > 0 && steps[position].verb == Verb::name));
   }
 
   // A single step may cost more than all others, as when the nodes flood each other.
   bool must_end_at_once() {
-    return !has_sequel_ && budget_ && budget_->is_spent_by_faults(2) && faults_ > 0 && may_cut() &&
-           !has_twin(scenario());
+    return !has_sequel_ && budget_ && budget_->is_spent_by_faults(200) && faults_ > 0 &&
+           may_cut() && !has_twin(scenario());
   }
 
   bool is_surveyed() const { return surveyor_ && setup_.plan.survey; }

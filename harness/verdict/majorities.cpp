@@ -6,6 +6,7 @@
 
 #include "harness/core/faults/fault_op.hpp"
 #include "harness/core/scenario_op.hpp"
+#include "harness/run/syscall_budget.hpp"
 #include "harness/verdict/service.hpp"
 
 namespace faultline {
@@ -18,7 +19,8 @@ std::optional<Standstill> standstill_before_giving_up(const History& history) {
   Time answered = 0;
   std::optional<Standstill> last;
   for (const Op& op : history) {
-    if (op.f == kMissedStep && is_failing && (!last || last->from != answered))
+    const bool gives_up = op.f == kMissedStep && op.value != steps_beyond_budget();
+    if (gives_up && is_failing && (!last || last->from != answered))
       last = Standstill{answered, op.time};
     if (op.type == OpType::invoke || !is_plain_write(op)) continue;
     is_failing = !is_answer(op);

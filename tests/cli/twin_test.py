@@ -43,6 +43,15 @@ class Twin(ScratchTarget):
     def skip_barrier(self):
         self.edit("service.py", CONFIRMS, "answer if method == 'GET' or" + CONFIRMS[9:])
 
+    def test_a_budget_ends_a_walk_between_two_rounds(self):
+        rounds = "name: {old: leader}, isolate: old, await: new-leader, heal, compare: twin, " * 3
+        self.write("rounds.yaml", "workload: api\nlenient: true\n"
+                   f"steps: [writes: 3, compare: twin, {rounds} compare: twin]")
+        self.run_program(f"test rounds.yaml {FIXED} --syscall-limit 1", 2)
+        steps = (self.here / "results/latest/steps.txt").read_text()
+        self.assertEqual([steps.count(step) for step in (" isolate: ", " heal ", " compare: ")],
+                         [1, 1, 3], steps)
+
     def test_a_correct_service_has_an_order(self):
         for scenario in ("stale.yaml", "races.yaml"):
             said = self.run_program(f"test {scenario} {FIXED}").stdout

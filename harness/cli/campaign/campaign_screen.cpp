@@ -20,25 +20,27 @@
 namespace faultline::cli {
 namespace {
 
-// Each takes two lines. There is always room for a few.
+// Each takes three lines at most. There is always room for a few.
 void print_distinct_failures(const CampaignSummary& summary, std::size_t lines_left) {
   constexpr std::size_t kMinShown = 3;
   const std::vector<FailureCause>& causes = summary.causes;
   const std::size_t room =
-      std::max(kMinShown, (lines_left - (2 * causes.size() > lines_left ? 1 : 0)) / 2);
+      std::max(kMinShown, (lines_left - (3 * causes.size() > lines_left ? 1 : 0)) / 3);
   for (std::size_t i = 0; i < std::min(causes.size(), room); ++i) {
     const FailureCause& cause = causes[i];
     const std::string& reason = cause.first.reason;
-    const std::vector<std::string> bugs = cause.known_bug_lines();
+    std::vector lines{printable(
+        fmt::format("{}: {}", counted(cause.runs, "run"), reason.substr(0, reason.find('\n'))))};
+    if (const std::vector<std::string> bugs = cause.known_bug_lines(); !bugs.empty()) {
+      lines.push_back(printable(bugs.front()));
+    } else if (!cause.also.empty()) {
+      lines.push_back(printable("also " + cause.also.front()));
+    }
     const std::string repeat = own_command(cause.first.repeat);
-    const std::string also = cause.also.empty() ? "" : "; also " + cause.also.front();
     const ShortTest* const test = cause.short_test();
-    print_under(cause.verdict == Verdict::invalid ? "failed" : "unknown",
-                {printable(fmt::format("{}: {}{}{}", counted(cause.runs, "run"),
-                                       reason.substr(0, reason.find('\n')),
-                                       bugs.empty() ? "" : "; " + bugs.front(), also)),
-                 test != nullptr ? command_of(*test)
-                                 : shorter_replay(repeat, cause.first.kept).value_or(repeat)});
+    lines.push_back(test != nullptr ? command_of(*test)
+                                    : shorter_replay(repeat, cause.first.kept).value_or(repeat));
+    print_under(cause.verdict == Verdict::invalid ? "failed" : "unknown", lines);
   }
   if (causes.size() > room)
     print_under("", {fmt::format("and {} more on the page", causes.size() - room)});
@@ -98,6 +100,8 @@ void print_details(const CampaignState& state, const CampaignSummary& summary) {
   print_table(summary);
   print_totals(summary);
   print_tried_values(state.records);
+  if (const std::string avoided = avoided_in(state.records); !avoided.empty())
+    print_under("avoided", {avoided});
   summary.swept ? print_sweep(*summary.swept) : print_points(state.points);
   if (!state.code.measured.empty()) fmt::print("\n");
   if (!state.code.measured.empty()) print_under("code", words_of(state.code.measured));

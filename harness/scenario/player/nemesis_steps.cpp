@@ -54,6 +54,8 @@ Task<Player::Outcome> Player::inject(const Step& step, const Roles& roles) {
   // A change of the members has one operation for each of its nodes.
   NodeSet members = is_change ? roles.at("nodes").front() : NodeSet();
   for (const Op& op : ops) {
+    // An action may flush what the next one would have found, so clients get time in between.
+    if (step.verb == Verb::maintain && &op != ops.data()) co_await stage_.sleep(50 * kMillisecond);
     if (search_.before_fault) co_await search_.before_fault(op);
     const NodeId member = members.empty() ? 0 : members.extract(members.begin()).value();
     const Op done = co_await carry_out(step, op, member, deadline);

@@ -108,9 +108,10 @@ class Walker {
     add("writes: 10..40;");
     std::vector<std::string> kinds = meanings_of("EPISODES");
     rng_.shuffle(kinds);
-    // A race needs two particular calls, so it takes many tries, and those are cheap.
+    // A race needs two particular calls, so it takes many tries. A fault comes first, since a
+    // budget may end the walk early.
     for (std::size_t round = 0; std::cmp_less(round, setup_.rounds); ++round)
-      add(round % 2 == 0 || kinds.empty() ? "<RACES>" : kinds[round / 2 % kinds.size()]);
+      add(round % 2 == 1 || kinds.empty() ? "<RACES>" : kinds[round / 2 % kinds.size()]);
     add("compare: twin;");
     return scenario(fmt::format("A walk of {} rounds with a twin", setup_.rounds));
   }

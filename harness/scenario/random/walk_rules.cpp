@@ -163,7 +163,9 @@ constexpr WalkRule kWalkRules[] = {
 
     // A twin can put only a few concurrent or unanswered calls in order. So these rounds send
     // writes that race, that a node misses, that take long, or whose leader is lost, and then read.
-    {"RACES", "name: {a: any}; repeat: {times: 24, steps: [<RACE>, read: {via: a}]};"},
+    // A budget may end such a walk before any step `name`.
+    {"RACES", "<SOME_RACES> <SOME_RACES> <SOME_RACES>"},
+    {"SOME_RACES", "name: {a: any}; repeat: {times: 8, steps: [<RACE>, read: {via: a}]};"},
     {"EPISODES",
      "name: {a: <NODE>}; <AWAY>: a; await: {leader: , within: <10e>}; <MISSED> <BACK> <SETTLE>",
      "peers leader away"},

@@ -113,7 +113,7 @@ void add_sweep(const Campaign& campaign, const std::vector<RunRecord>& records,
   const sweep::Coverage& coverage = summary.swept.emplace(sweep::coverage_of(campaign, records));
   for (const RunRecord& record : records) {
     if (!record.is_ignored()) continue;
-    summary.total.cpu_seconds += record.cpu_seconds;
+    summary.total.cpu_seconds += record.cpu_seconds + record.trigger_cpu_seconds;
     ++summary.total.unplayed;
     ++summary.cells[record.cell].counts.unplayed;
   }
@@ -136,7 +136,7 @@ void RunCounts::add_record(const RunRecord& record) {
   rules.add(record.coverage.rules);
   ops += record.ops;
   seconds += record.seconds;
-  cpu_seconds += record.cpu_seconds;
+  cpu_seconds += record.cpu_seconds + record.trigger_cpu_seconds;
 }
 
 CampaignSummary summarise(const Campaign& campaign, const std::vector<RunRecord>& records) {

@@ -77,6 +77,9 @@ void CampaignSweeps::note(const RunRecord& record) {
   sweep::Sweep& its = sweeps_[record.cell];
   const std::size_t position = campaign_.run(record.number).position;
   if (!record.avoided.empty()) its.note_avoided(position, record.avoided);
+  // Only a budget makes the order of runs depend on their times. An adopted run has none.
+  if (campaign_.timed && !campaign_.is_only_sweep && !record.is_adopted)
+    its.note_cost(position, record.cpu_seconds);
   if (record.verdict == Verdict::unknown && record.failures.doubt == kDoubtOfMissedStep)
     its.note_unplayable(position);
   its.note(position, record.passes_as_survey(), record.coverage.situations);

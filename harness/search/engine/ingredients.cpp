@@ -89,8 +89,11 @@ Ingredients ingredients_of(const TestPlan& plan, const History& history, const R
   for (const std::string& setting : plan.settings) ingredients[setting] = kWeightOfSetting;
   if (traits_of(plan.environment).emulates_kernel) {
     ingredients[avoided_workload(plan.workload)] = kWeightOfSetting;
-    // Small clusters have failures of their own, which larger ones mask.
-    if (plan.nodes < 3) ingredients[avoided_nodes(plan.nodes)] = kWeightOfLastFault;
+    // Small clusters have failures of their own, which larger ones mask. A large one may have some,
+    // too, such as a split vote among four nodes.
+    if (plan.nodes != 3)
+      ingredients[avoided_nodes(plan.nodes)] =
+          plan.nodes < 3 ? kWeightOfLastFault : kWeightOfSetting;
   }
   if (plan.workload == kApiWorkload) add_calls(history, report, ingredients);
   const std::vector<InjectedFault> faults = injected_faults_in(plan, history);

@@ -31,17 +31,34 @@ bool Triggers::wants_trigger(const Run& run) const {
 
 void Triggers::see(const Run& run) {
   constexpr std::size_t kMinRunsToJudge = 6;
+  constexpr std::size_t kMaxRecentRuns = 256;
   if (!is_accounted_for(run)) {
     for (const FailureSign& sign : run.signs) open_.insert(sign.key);
   }
+  if (recent_.size() == kMaxRecentRuns) recent_.pop_front();
+  recent_.push_back(run);
   for (Trigger& one : triggers_) {
     if (!avoids(run, one)) continue;
     ++one.runs;
     one.failed += has_any_of(run, one.signs) ? 1 : 0;
-    if (one.runs < kMinRunsToJudge || 4 * one.failed <= 3 * one.runs) continue;
+    if (one.runs < kMinRunsToJudge || helps(one)) continue;
     one.names.erase(one.names.begin());
     one.runs = one.failed = 0;
   }
+}
+
+// A failure may have a second trigger, so it need not vanish. But it must come clearly less often
+// than in the runs that were free to trigger it. A few failures may be chance.
+bool Triggers::helps(const Trigger& trigger) const {
+  constexpr std::size_t kMinFailures = 3;
+  std::size_t runs = 0;
+  std::size_t failed = 0;
+  for (const Run& run : recent_) {
+    if (avoids(run, trigger)) continue;
+    ++runs;
+    failed += has_any_of(run, trigger.signs) ? 1 : 0;
+  }
+  return trigger.failed < kMinFailures || 4 * trigger.failed * runs <= 3 * failed * trigger.runs;
 }
 
 void Triggers::add(const Run& run, std::vector<std::string> names) {

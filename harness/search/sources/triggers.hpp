@@ -5,6 +5,7 @@
 #pragma once
 
 #include <cstddef>
+#include <deque>
 #include <set>
 #include <string>
 #include <vector>
@@ -43,7 +44,9 @@ class Triggers {
 
  private:
   bool is_accounted_for(const Run& run) const;
+  bool helps(const Trigger& trigger) const;
 
+  std::deque<Run> recent_;
   std::vector<Trigger> triggers_;
   std::set<std::string> open_;          // A run had these signs, which no trigger accounts for.
   std::multiset<std::string> in_vain_;  // It has the signs of each experiment that found nothing.

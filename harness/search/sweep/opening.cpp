@@ -6,6 +6,7 @@
 #include <tuple>
 
 #include "harness/core/rng.hpp"
+#include "harness/planning/assembly.hpp"
 #include "harness/search/records/fresh_seeds.hpp"
 
 namespace faultline::sweep {
@@ -38,18 +39,47 @@ Opening::Cases Opening::take(const Survey& survey) {
     if (!of_class_.contains(one.second))
       (of_state.contains(one.second) ? changes : others).push_back(one);
   }
+  Cases cases{crashes_among_peers(survey.plan, all)};
   std::size_t new_changes = 0;
   std::size_t new_others = 0;
   for (const auto& [one, name] : all) {
-    if (of_class_.emplace(name, 0).second) ++(of_state.contains(name) ? new_changes : new_others);
+    if (!of_class_.emplace(name, 0).second) continue;
+    ++(of_state.contains(name) ? new_changes : new_others);
+    if (survey.plan.nodes == 1 && of_state.contains(name)) struck_alone_.insert(name);
   }
   const auto by_cases = [this](const std::string& name) { return of_class_[name]; };
-  Cases cases{choose(changes, std::min(kCasesOfChange * new_changes, kMaxOfNewClasses), by_cases)};
-  std::ranges::copy(choose(others, std::min<std::size_t>(new_others, 1), by_cases),
-                    std::back_inserter(cases.of_new_classes));
+  cases.of_new_classes.append_range(
+      choose(changes, std::min(kCasesOfChange * new_changes, kMaxOfNewClasses), by_cases));
+  cases.of_new_classes.append_range(choose(others, std::min<std::size_t>(new_others, 1), by_cases));
   std::map<std::string, std::ptrdiff_t> sites;
   for (const Site& site : survey.sites) ++sites[class_of(site.point)];
   cases.others = choose(all, 1, [&sites](const std::string& name) { return -sites[name]; });
+  return cases;
+}
+
+// A single node is cheap, but only its peers can show that a node has recovered other data than
+// they have. So the first cluster that makes the same change is killed there, and restarted. The
+// calls of one piece of work find the node in the same state, so they take turns with the steps and
+// roles that do this work.
+std::vector<Case> Opening::crashes_among_peers(const TestPlan& plan, const Candidates& candidates) {
+  std::vector<Case> cases;
+  if (plan.nodes == 1 || tests_api(plan)) return cases;
+  std::map<std::string, std::vector<Case>> crashes;  // by class
+  for (const auto& [one, name] : candidates) {
+    if (one.treatment->is_crash() && one.treatment->sequel == "comeback" &&
+        struck_alone_.contains(name))
+      crashes[name].push_back(one);
+  }
+  std::map<std::pair<std::size_t, std::string>, int> turns;
+  const auto turns_of = [&turns](const Case& one) -> int& {
+    return turns[{one.site->step, one.site->role}];
+  };
+  for (const auto& [name, its] : crashes) {
+    const Case& one = *std::ranges::min_element(its, {}, turns_of);
+    ++turns_of(one);
+    struck_alone_.erase(name);
+    cases.push_back(keep(one));
+  }
   return cases;
 }
 

@@ -16,7 +16,7 @@ namespace faultline::sweep {
 class Opening {
  public:
   struct Cases {
-    std::vector<Case> of_new_classes;  // No earlier survey has reached their classes.
+    std::vector<Case> of_new_classes;  // Cases of classes that are new, or new in a cluster.
     std::vector<Case> others;
   };
 
@@ -36,7 +36,7 @@ class Opening {
   // Moves up to `count` of the candidates into the opening. The lowest rank of a class breaks ties.
   std::vector<Case> choose(Candidates& candidates, std::size_t count,
                            const std::function<std::ptrdiff_t(const std::string&)>& rank);
-
+  std::vector<Case> crashes_among_peers(const TestPlan& plan, const Candidates& candidates);
   Case keep(const Case& one);
 
   std::deque<Survey> kept_;  // Each has the one site and the one treatment of a case.
@@ -44,6 +44,7 @@ class Opening {
   std::map<std::string, int> of_fault_;
   std::map<std::string, int> of_class_;  // It has every class that a survey has reached.
   std::map<std::pair<std::string, std::string>, int> of_pair_;  // of a fault and a class
+  std::set<std::string> struck_alone_;  // The changes of state that only a single node has made.
 };
 
 }  // namespace faultline::sweep

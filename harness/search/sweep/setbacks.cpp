@@ -2,6 +2,8 @@
 
 #include <algorithm>
 #include <array>
+#include <ranges>
+#include <vector>
 
 namespace faultline::sweep {
 namespace {
@@ -20,6 +22,19 @@ void Setbacks::see(const Case& one, bool has_passed) {
     ++count.tried;
     count.failed += has_passed ? 0 : 1;
   }
+}
+
+void Setbacks::see_cost(std::size_t survey, double cpu_seconds) {
+  costs_[survey] = cpu_seconds;
+  auto all = costs_ | std::views::values | std::ranges::to<std::vector>();
+  std::ranges::sort(all);
+  median_cost_ = all[all.size() / 2];
+}
+
+bool Setbacks::is_costly(const Case& one) const {
+  constexpr double kFactor = 8;
+  const auto cost = costs_.find(one.survey->position);
+  return cost != costs_.end() && cost->second > kFactor * median_cost_;
 }
 
 void Setbacks::see_failed_scenario(const TestPlan& plan) {

@@ -98,16 +98,23 @@ std::optional<Trial> Sweep::propose_survey(const std::function<bool(std::size_t)
 }
 
 std::optional<Trial> Sweep::propose_case() {
-  for (auto next = own_cases_.begin(); next != own_cases_.end();) {
-    const std::size_t index = *next;
-    if (spares_failures_ && setbacks_.awaits(cases_[index])) {
-      ++next;
-      continue;
+  for (const bool takes_costly : {false, true}) {
+    for (auto next = own_cases_.begin(); next != own_cases_.end();) {
+      const std::size_t index = *next;
+      if ((!takes_costly && setbacks_.is_costly(cases_[index])) ||
+          (spares_failures_ && setbacks_.awaits(cases_[index]))) {
+        ++next;
+        continue;
+      }
+      next = own_cases_.erase(next);
+      if (!have_passed_.contains(plans_.size() + index)) return trial_of(index);
     }
-    next = own_cases_.erase(next);
-    if (!have_passed_.contains(plans_.size() + index)) return trial_of(index);
   }
   return std::nullopt;
+}
+
+void Sweep::note_cost(std::size_t position, double cpu_seconds) {
+  if (position < plans_.size()) setbacks_.see_cost(position, cpu_seconds);
 }
 
 void Sweep::note_avoided(std::size_t position, const std::vector<std::string>& avoided) {

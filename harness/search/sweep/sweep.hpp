@@ -59,6 +59,8 @@ class Sweep {
   // form would be in vain.
   void note_avoided(std::size_t position, const std::vector<std::string>& avoided);
   void note_unplayable(std::size_t position) { unplayable_.insert(position); }
+  // Notes what a run has cost. The cases of a very costly survey then come after the others.
+  void note_cost(std::size_t position, double cpu_seconds);
   // Returns the label of a trial that has ended, and stores its survey. Throws SystemError.
   Label take(std::size_t position, const TrialOutcome& outcome) const;
   // Notes that a run is recorded, now or before the sweep was resumed. Throws UsageError if a

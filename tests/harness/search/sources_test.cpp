@@ -126,6 +126,17 @@ TEST(SweptSettings, AreTheDefaultsFirstWithAnySeedAndThenAllPairs) {
   }
 }
 
+TEST(SweptSettings, BeginWithThoseThatMakeSnapshotsFrequent) {
+  const ScratchDirectory scratch;
+  const std::string snapshot = R"("snapshot": {"log": "saved", "set": ["every=10"]}, )";
+  Request request;
+  give(request, "--target", {write_folder(scratch / "kv", snapshot + kSettings)});
+  const std::vector<TestPlan> plans = swept_scenarios("all", request).plans;
+  EXPECT_THAT(plans.front().settings, ElementsAre("pre-vote=on", "every=10"));
+  EXPECT_TRUE(std::ranges::any_of(
+      plans, [](const TestPlan& plan) { return plan.scenario_name.ends_with("every=500"); }));
+}
+
 TEST(SweptScenarios, OfASingleNodeTakeTurnsWithThoseOfTheClusterBeforeAnySettingChanges) {
   const ScratchDirectory scratch;
   Request request;

@@ -190,6 +190,27 @@ TEST(Triggers, AnArgumentThatDoesNotHelpGivesWayToItsCallAndThenToNothing) {
   EXPECT_THAT(helpful.avoided(), ElementsAre("call:put"));
 }
 
+TEST(Triggers, ACallIsInnocentIfTheFailureIsAsFrequentWithoutIt) {
+  Triggers triggers = with_trigger({"call:put"});
+  triggers.see({});
+  for (int i = 0; i < 6; ++i) {
+    EXPECT_THAT(triggers.avoided(), ElementsAre("call:put"));
+    triggers.see(i % 2 == 0 ? differs_in("size", {"call:put"}) : Triggers::Run{{}, {"call:put"}});
+  }
+  EXPECT_THAT(triggers.avoided(), ElementsAre());
+}
+
+TEST(Ingredients, ASearchAvoidsTheOnlySizeOfClusterThatFails) {
+  FailureMemory memory;
+  for (const int nodes : {3, 4, 3, 5, 4, 3, 3, 4}) {
+    TestPlan plan;
+    plan.environment = "virtual";
+    plan.nodes = nodes;
+    memory.add({std::vector<FailureSign>(nodes == 4 ? 1 : 0), ingredients_of(plan, {}, {})});
+  }
+  EXPECT_THAT(memory.choose(1), ElementsAre("nodes:4"));
+}
+
 TEST(Triggers, TheyTakeThePlaceOfAGuess) {
   FailureMemory memory;
   for (int i = 0; i < 2; ++i)

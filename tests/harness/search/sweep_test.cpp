@@ -151,6 +151,37 @@ TEST(Sweep, TheOpeningGivesMostCasesToStateThatNoEarlierScenarioHasChanged) {
   EXPECT_EQ(of_file, (std::map<std::string, int>{{"lock", 1}, {"snap", 6}}));
 }
 
+TEST(Sweep, AChangeThatASingleNodeHasMadeFirstGetsOneCrashInACluster) {
+  const auto survey_on = [](int nodes) {
+    return Survey{plan_of_etcd(nodes),
+                  {{.step = 1, .point = "rename snap"}, {.step = 1, .point = "create lock"}},
+                  treatments_for(plan_of_etcd(nodes))};
+  };
+  Opening opening;
+  opening.take(survey_on(1));
+  EXPECT_THAT(opening.take(survey_on(1)).of_new_classes, SizeIs(0));
+  const std::vector<Case> cases = opening.take(survey_on(3)).of_new_classes;
+  ASSERT_THAT(cases, SizeIs(1));
+  EXPECT_EQ(cases[0].site->point, "rename snap");
+  EXPECT_TRUE(cases[0].treatment->is_crash());
+  EXPECT_EQ(cases[0].treatment->sequel, "comeback");
+  EXPECT_THAT(opening.take(survey_on(3)).of_new_classes, SizeIs(0));
+}
+
+TEST(Sweep, TheCrashesInAClusterTakeTurnsWithTheRoles) {
+  Survey survey{plan_of_etcd(1), {}, treatments_for(plan_of_etcd(3))};
+  for (const char* role : {"follower", "leader"}) {
+    for (const char* point : {"write snap", "rename snap"})
+      survey.sites.push_back({.step = 1, .point = point, .role = role});
+  }
+  Opening opening;
+  opening.take(survey);
+  survey.plan.nodes = 3;
+  const std::vector<Case> cases = opening.take(survey).of_new_classes;
+  ASSERT_THAT(cases, SizeIs(2));
+  EXPECT_NE(cases[0].site->role, cases[1].site->role);
+}
+
 TEST(Sweep, AClassBeginsWithItsRarestPoint) {
   std::vector<Survey> surveys{{plan_of_etcd(3), {}, treatments_for(plan_of_etcd(3))}};
   for (const char* point : {"write a @1", "write a @2", "write a @1"})
@@ -359,6 +390,16 @@ TEST_F(SweepWithRepeat, TheBestCasesDoNotWaitForItAndAvoidWhatTheirSurveyDid) {
   int cases = 0;
   while (sweep_.propose_case()) ++cases;
   EXPECT_GT(cases, 100);
+}
+
+TEST_F(SweepWithRepeat, TheCasesOfACostlySurveyComeLast) {
+  play(0, true);
+  play(2, true);
+  sweep_.note_cost(0, 20);
+  for (const std::size_t position : {2, 4}) sweep_.note_cost(position, 1);
+  std::string scenarios;
+  while (const auto trial = sweep_.propose_case()) scenarios += trial->test.plan.scenario_name;
+  EXPECT_THAT(scenarios, testing::MatchesRegex("b+a+"));
 }
 
 TEST_F(SweepWithRepeat, AScenarioThatCannotBePlayedIsNotTriedMoreGently) {

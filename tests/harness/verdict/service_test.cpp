@@ -2,6 +2,7 @@
 
 #include <gmock/gmock.h>
 
+#include "harness/run/syscall_budget.hpp"
 #include "tests/harness/verdict/stored_story.hpp"
 
 namespace faultline::service_test {
@@ -102,6 +103,11 @@ TEST_F(ServiceTest, AConnectedMajorityMustServeBeforeAScenarioGivesUp) {
        {"n1>n2 n1>n3", "n1>n2 n2>n1", "n1>n2 n1>n3 n2>n1 n3>n1 n2>n3",
         "n1>n2 n1>n3 n2>n1 n3>n1 n2>n3 n3>n2", "n1>n2 n1>n3 n2>n1 n3>n1 clients>n2"})
     EXPECT_EQ(verdict_with_cut(other), "nothing") << other;
+  Story cut_short;
+  cut_short.does(20 * kSecond, "start-partition", Value::List{"links", isolation})
+      .does(49 * kSecond, "missed-step", steps_beyond_budget())
+      .does(56 * kSecond, "stop-partition");
+  EXPECT_EQ(half_minute_without_writes(cut_short), "nothing") << "only the budget has ended";
   rules_.needs_only_majority = false;
   EXPECT_EQ(verdict_with_cut(isolation), "nothing");
 }

@@ -57,21 +57,6 @@ std::string kinds_of_runs(const std::vector<RunRecord>& records, const CampaignS
   return fmt::format("{}", fmt::join(kinds, ", "));
 }
 
-// Returns "call:purge in 31 runs, lost-writes in 4", or an empty text.
-std::string avoided_in(const std::vector<RunRecord>& records) {
-  std::map<std::string, std::size_t> runs;
-  for (const RunRecord& record : records) {
-    for (const std::string& name : record.avoided) ++runs[name];
-  }
-  runs.erase("none");
-  std::multimap<std::size_t, std::string, std::greater<>> by_runs;
-  for (const auto& [name, count] : runs) by_runs.emplace(count, name);
-  Names all;
-  for (const auto& [count, name] : by_runs)
-    all.push_back(name + " in " + (all.empty() ? counted(count, "run") : std::to_string(count)));
-  return some_of(all);
-}
-
 void add_gaps_of_sweep(const sweep::Coverage& swept, CampaignOverview::Facts& untested) {
   if (const auto [why, count] = commonest_skip(swept); count > 0) {
     const std::string some =
@@ -117,6 +102,20 @@ std::string next_step(const Campaign& campaign, const std::vector<RunRecord>& re
 }
 
 }  // namespace
+
+std::string avoided_in(const std::vector<RunRecord>& records) {
+  std::map<std::string, std::size_t> runs;
+  for (const RunRecord& record : records) {
+    for (const std::string& name : record.avoided) ++runs[name];
+  }
+  runs.erase("none");
+  std::multimap<std::size_t, std::string, std::greater<>> by_runs;
+  for (const auto& [name, count] : runs) by_runs.emplace(count, name);
+  Names all;
+  for (const auto& [count, name] : by_runs)
+    all.push_back(name + " in " + (all.empty() ? counted(count, "run") : std::to_string(count)));
+  return some_of(all);
+}
 
 bool would_stop(const Campaign& campaign, const RunCounts& total) {
   return total.invalid > 0 && campaign.command.find(" --keep-going") == std::string::npos;

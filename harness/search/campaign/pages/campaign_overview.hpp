@@ -27,4 +27,7 @@ CampaignOverview overview_of(const Campaign& campaign, const std::vector<RunReco
 // Returns whether the campaign ends at an invalid run that it has had.
 bool would_stop(const Campaign& campaign, const RunCounts& total);
 
+// Returns "call:purge in 31 runs, lost-writes in 4", or an empty text.
+std::string avoided_in(const std::vector<RunRecord>& records);
+
 }  // namespace faultline

@@ -34,7 +34,7 @@ constexpr std::array<OmissionWords, 7> kOmissionWords{{
     {kOffDisk, "call", "on files outside the node's folder and its /tmp"},
     {kNoPoint, "call", "without a point"},
     {scenario::kBeforeSteps, "call", "between the cluster's start and the first step"},
-    {sweep::kUnswept, "kind", "of file change that no step reaches without a strike"},
+    {sweep::kUnswept, "kind", "of file change that no step reaches without an added fault"},
     {sweep::kOtherChoices, "alternative",
      "among the steps of scenarios, of which each run plays one"},
 }};
@@ -129,9 +129,10 @@ std::vector<std::pair<std::string, std::string>> sweep_facts(const sweep::Covera
   for (const auto& [why, names] : skipped)
     facts.emplace_back("skipped", fmt::format("{}: {}", fmt::join(names, ", "), why));
   for (const std::string& name : coverage.gentler)
-    facts.emplace_back("gentler", name + " fails without a strike, so a gentler form is swept");
+    facts.emplace_back("gentler",
+                       name + " fails without an added fault, so a gentler form is swept");
   for (const std::string& name : coverage.left_out)
-    facts.emplace_back("left out", name + " fails without a strike");
+    facts.emplace_back("left out", name + " fails without an added fault");
   if (!coverage.faults.empty()) facts.emplace_back("faults", tried_faults_of(coverage));
   if (!coverage.knows_cases) return facts;
   facts.emplace_back("cases", bar_of(coverage.cases) + " were tried");

@@ -8,6 +8,7 @@
 #include <nlohmann/json.hpp>
 #include <span>
 
+#include "harness/core/api_driver.hpp"
 #include "harness/core/avoided.hpp"
 #include "harness/core/errors.hpp"
 #include "harness/core/tools/stable_hash.hpp"
@@ -42,6 +43,16 @@ Request with_row(const Request& request, const std::string& name, SettingChoices
     if (std::string its = choice_among(needed, choice); !its.empty()) choice = std::move(its);
   }
   return request.with_defaults(Request().with(&TestPlan::settings, row));
+}
+
+// Moves the wanted choices to the front of their settings.
+std::vector<SettingChoices> beginning_with(const std::vector<std::string>& wanted,
+                                           std::vector<SettingChoices> settings) {
+  for (SettingChoices& choices : settings) {
+    std::ranges::stable_partition(
+        choices, [&](const std::string& choice) { return std::ranges::contains(wanted, choice); });
+  }
+  return settings;
 }
 
 bool has_step(const TestPlan& plan, Verb::Known verb) {
@@ -83,14 +94,16 @@ class SweptCatalogue {
 
   // The cluster, the API and a single node each reach code that the others do not, so they take
   // turns. On a single node no peer can repair the damage. All three have the default settings
-  // first, and then the other ones. The effect of an operator's action depends on the data, so the
+  // first, but frequent snapshots, since a short run would otherwise never save or send one. The
+  // other settings follow. The effect of an operator's action depends on the data, so the
   // scenarios with such actions are also played with the other main workloads. Those have the last
   // choice of each setting, which mostly makes rare work frequent, such as snapshots.
   sweep::Scenarios scenarios() && {
     constexpr std::size_t kMaxWorkloads = 4;
     const TargetEntry target = require<UsageError>(find_target(usual_.target));
     const std::vector<SettingChoices> settings = open_settings();
-    const std::vector<SettingChoices> rows = rows_with_all_pairs(settings);
+    const std::vector<SettingChoices> rows =
+        rows_with_all_pairs(beginning_with(target.snapshot.settings, settings));
     std::vector<Family> families(2, family_of(request_, ""));
     std::erase_if(families[0].members, std::mem_fn(&Member::is_of_api));
     std::erase_if(families[1].members, std::not_fn(&Member::is_of_api));
@@ -111,7 +124,8 @@ class SweptCatalogue {
     for (std::size_t i = 1; i < std::min(target.workloads.size(), kMaxWorkloads); ++i) {
       if (!draws_workload(request_, usual_, target)) break;
       const std::string& workload = target.workloads[i];
-      if (avoids(avoided_workload(workload))) continue;
+      // The API has scenarios of its own, and a load of its calls would cost as much as all those.
+      if (workload == kApiWorkload || avoids(avoided_workload(workload))) continue;
       later.push_back(plans_of(family_of(smallest.request.with(&TestPlan::workload, workload),
                                          smallest.suffix + " with " + workload, true),
                                last));
