@@ -148,12 +148,12 @@ class Text {
     return chosen;
   }
 
-  // What is wrong, and as many of those that began last as can be drawn without a gap.
+  // The wrong operation, and as many of the last ones before its answer as fit without a gap.
   std::vector<Bar> bars_of_story() const {
     std::vector<Operation> told = view_.story->operations;
-    std::ranges::sort(told, std::ranges::greater(), &Operation::invoked);
-    std::stable_partition(told.begin(), told.end(), [&](const Operation& each) {
-      return each.invoked == view_.misfit().invoked;
+    const Operation& wrong = view_.misfit();
+    std::ranges::sort(told, std::ranges::greater(), [&wrong](const Operation& each) {
+      return std::tuple(each.invoked == wrong.invoked, each.invoked < wrong.returned, each.invoked);
     });
     if (told.size() > kMaxBars) told.resize(kMaxBars);
     while (bars(told).size() < told.size()) told.pop_back();
@@ -163,7 +163,10 @@ class Text {
   std::string left_out() const {
     const std::size_t count = view_.story ? view_.story->operations.size() - drawn_.size() : 0;
     if (count == 0) return "";
-    return fmt::format("\n  Not drawn, for lack of space: {} that began earlier.\n", count);
+    const bool has_later = std::ranges::any_of(
+        shown(), [this](const Operation& each) { return each.invoked > view_.misfit().returned; });
+    return fmt::format("\n  Not drawn, for lack of space: {} that began earlier{}.\n", count,
+                       has_later ? " or later" : "");
   }
 
   std::string writes_seen() const {

@@ -213,19 +213,20 @@ class Viewer {
     }
     if (ops.size() == 1) deeds.front().never = never(ops.front());
     // What it could have returned instead may rest on more than these.
-    const std::string states = view.states.empty()
-                                   ? ""
-                                   : fmt::format("; when it ran the {} could only be {}",
-                                                 model_.object, name_states(view));
-    const std::string plain =
-        ops.size() == 1 ? view.sentence
-                        : fmt::format("{}, which no order of these {} operations allows{}",
-                                      what_failed(), ops.size(), states);
+    const std::string plain = ops.size() == 1
+                                  ? view.sentence
+                                  : fmt::format("{}, which no order of these {} operations allows",
+                                                what_failed(), ops.size());
     story.sentence = tell(deeds, from_start ? std::optional(object_.initial) : std::nullopt, plain);
     // The answers also show operations that are not told, so by themselves they may look right.
     if (is_loosened() && ops.size() > 1 && story.sentence != plain &&
         tell_loosened(history_, object_, model_, *core_))
       story.sentence += ", which no order of the other operations explains";
+    constexpr std::size_t kMaxLengthOfStates = 60;  // Longer ones stay in the details.
+    const std::string states = name_states(view);
+    if (ops.size() > 1 && story.sentence == plain && !states.empty() &&
+        states.size() <= kMaxLengthOfStates)
+      story.sentence += fmt::format("; when it ran the {} could only be {}", model_.object, states);
     add_writes_seen(ops, story);
     return story;
   }

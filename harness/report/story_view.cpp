@@ -13,9 +13,11 @@ CounterexampleView view_of_story(const CounterexampleView& view) {
   story.cause = view.cause;
   story.around = view.story->operations;
   story.failing = view.misfit();
-  // If there is no room for all, the wrong one is drawn, and those that began last.
+  // If there is no room for all, the wrong one is drawn, and the last ones that began before its
+  // answer.
   std::ranges::sort(story.around, std::ranges::greater(), [&story](const auto& operation) {
-    return std::pair(operation.invoked == story.failing.invoked, operation.invoked);
+    return std::tuple(operation.invoked == story.failing.invoked,
+                      operation.invoked < story.failing.returned, operation.invoked);
   });
   return story;
 }

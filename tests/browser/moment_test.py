@@ -36,6 +36,12 @@ class Moment(ReportTest):
         self.browser.click_on("#moment-tools button:nth-child(2)")
         self.assertEqual(self.nodes()[self.old]["state"], "links cut")
 
+    def test_a_node_is_down_at_the_step_of_its_crash(self):
+        self.js("const {moment} = faultline, step = moment.steps[0];"
+                "step.after[moment.run.story.lanes.indexOf('n1')].condition = 'down';"
+                "moment.go(step.at)")
+        self.assertEqual(self.nodes()["n1"]["state"], "down")
+
     def test_the_slider_reaches_the_healed_cluster(self):
         self.browser.find("#moment-tools input").send_keys(Keys.END)
         nodes = self.nodes().values()

@@ -94,6 +94,26 @@ class Pages(ScratchTarget):
         figure = re.search(r"(?s)<svg .*?</svg>", (self.here / "page.html").read_text())[0]
         self.assertRegex(figure.split("</style>")[-1], r'class="[^"]*\bbad\b')
 
+    def test_the_drawing_has_the_operations_just_before_the_wrong_one(self):
+        self.write("sums.py", '#!/usr/bin/env python3\n'
+                   'import json, sys\nprint(\'{"initial": 0}\', flush=True)\n'
+                   'for q in map(json.loads, sys.stdin):\n'
+                   '    total = q["state"] + q["value"]\n'
+                   '    unsure = [q["state"], total] * (q["result"] == 0)\n'
+                   '    print(unsure or [total] * (q["result"] == total), flush=True)\n')
+        ops = [{"process": i % 3, "f": "add", "value": 50, "call": 10 * i + 1,
+                "return": 10 * i + 5, "result": 7 if i == 70 else 50 * i + 50} for i in range(90)]
+        ops += [{"process": 5 + i, "f": "add", "value": i + 1, "call": 30 * i + 2, "return": 2000,
+                 "result": 0} for i in range(4)]  # These may have had no effect.
+        self.write("ops.jsonl", "".join(json.dumps(op) + "\n" for op in ops))
+        said = self.run_program("check --model sums.py ops.jsonl", 1).stdout
+        self.assertIn("that began earlier or later", said)
+        self.assertIn("add 50 3500", said)
+        few = ops[:19] + ops[70:71] + ops[90:]
+        self.write("ops.jsonl", "".join(json.dumps(op) + "\n" for op in few))
+        said = self.run_program("check --model sums.py ops.jsonl", 1).stdout
+        self.assertNotIn("could only be", said, "so many states would bury the answer")
+
 
 class Terminal(ScratchTarget):
     def setUp(self):
@@ -116,8 +136,9 @@ class Terminal(ScratchTarget):
             self.assertIn("\navoided: kill\n", self.run_program(f"test {test} --avoid kill").stdout)
 
     def test_a_step_that_has_tested_nothing_gets_a_note(self):
-        self.write("idle.yaml", "steps: [drop: {message: apend}, writes: 2]")
-        for test in ("idle.yaml", "."):
+        (self.here / "all-tests").mkdir()
+        self.write("all-tests/idle.yaml", "steps: [drop: {message: apend}, writes: 2]")
+        for test in ("all-tests/idle.yaml", "all-tests"):
             self.assertRegex(self.run_program(f"test {test}").stdout, "note: .*did nothing.*apend")
 
     def test_the_tutorials_stale_read_names_the_node_that_has_answered(self):

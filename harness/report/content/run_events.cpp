@@ -9,6 +9,7 @@
 #include <sstream>
 #include <utility>
 
+#include "harness/core/api_driver.hpp"
 #include "harness/core/faults/fault_op.hpp"
 #include "harness/core/faults/fault_periods.hpp"
 #include "harness/core/hold.hpp"
@@ -130,7 +131,12 @@ class SeenLeaders {
       is_paused_ = pauses && (is_paused_ || all_.back().until == op.time);
     } else if ((op.f == kResumeNodes || op.f == kRecover) && std::exchange(is_paused_, false)) {
       all_.push_back({op.time, kNever, all_.back().node, all_.back().term});
+      hit_ = kNever;
     }
+  }
+
+  void lose_sight(Time at) {
+    if (!all_.empty()) all_.back().until = std::min(all_.back().until, at);
   }
 
   std::vector<RunPage::Leader> take() { return std::move(all_); }
@@ -243,10 +249,20 @@ std::vector<RunPage::Mark> marks_of(const History& history) {
   return marks;
 }
 
+bool deposes_leaders(const Op& op) {
+  if (op.f != kCompareAnswers) return false;
+  const std::string occasion = occasion_of(op);
+  return occasion != "nodes" && occasion != kErrorsOccasion && occasion != kTwinOccasion;
+}
+
 std::vector<RunPage::Leader> leaders_seen(const History& history) {
   SeenLeaders leaders;
   for (const NemesisOp& of : nemesis_ops(history)) {
-    if (of.completion) leaders.see(history[*of.completion]);
+    if (!of.completion) continue;
+    const Op& done = history[*of.completion];
+    const Time begun = history[of.invocation].time;
+    if (done.time > begun && deposes_leaders(done)) leaders.lose_sight(begun);
+    leaders.see(done);
   }
   return leaders.take();
 }

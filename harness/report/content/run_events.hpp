@@ -24,4 +24,8 @@ std::vector<RunPage::Leader> leaders_of(const History& history);
 // How far the clocks are ahead of the run's, in so far as the nemesis clock made them wrong.
 std::vector<RunPage::Clock> clocks_of(const History& history);
 
+// Returns true for a comparison of answers that changes the leader or restarts the nodes. The
+// history does not say who leads meanwhile.
+bool deposes_leaders(const Op& op);
+
 }  // namespace faultline

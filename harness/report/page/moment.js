@@ -61,8 +61,11 @@ class Moment {
     const {nodes, changes, down, progress_until: until} = this.cluster;
     const change = changes[countUntil(changes.length, (i) => changes[i].at, t) - 1];
     const lasts = (from, to) => from <= t && t < (to ?? Infinity);
+    // The story knows when a node crashed, but the history only when that was noticed.
+    const step = this.steps.findLast((one) => one.at === t);
     const states = nodes.map((name, i) => {
-      const isDown = down.some(([node, from, to]) => node === i && lasts(from, to));
+      const isDown = down.some(([node, from, to]) => node === i && lasts(from, to)) ||
+        step?.after[this.run.story.lanes.indexOf(name)]?.condition === 'down';
       const condition = isDown ? 'down' : change?.conditions[i] ?? 'well';
       const runs = condition !== 'down' && condition !== 'paused';
       const leads = runs && this.run.leaders.find((l) => l.node === name && lasts(l.at, l.to));

@@ -118,6 +118,12 @@ void add_events(const History& history, RunPage& page) {
   page.clocks = clocks_of(history);
 }
 
+std::optional<Evidence> stored_evidence(const RunDirectory& run) {
+  const fs::path path = run.file(kEvidenceFile);
+  if (!is_evidence(path)) return std::nullopt;
+  return require<UsageError>(read_evidence(path)).evidence;
+}
+
 RunPage page_of(const JudgedRun& judged) {
   RunPage page;
   const DrawableHistory history(judged.history);
@@ -303,16 +309,17 @@ void write_report(const RecordedRun& recorded, const History& history) {
   }
   const Json results = require<UsageError>(run.read_json(kResultsFile));
   require_results(results, run.file(kResultsFile).string());
-  const fs::path path = run.file(kEvidenceFile);
-  std::optional<Evidence> evidence;
-  if (is_evidence(path)) evidence = require<UsageError>(read_evidence(path)).evidence;
+  const std::optional<Evidence> evidence = stored_evidence(run);
   write_report({recorded.plan, run, history, results, evidence ? &*evidence : nullptr});
 }
 
 std::optional<FailureStory> story_of(const RecordedRun& recorded, const History& history) {
   const Json results = require<UsageError>(recorded.run.read_json(kResultsFile));
   require_results(results, recorded.run.file(kResultsFile).string());
-  const JudgedRun judged{recorded.plan, recorded.run, history, results};
+  // The evidence changes which steps fit into the story, and the page numbers them alike.
+  const std::optional<Evidence> evidence = stored_evidence(recorded.run);
+  const JudgedRun judged{recorded.plan, recorded.run, history, results,
+                         evidence ? &*evidence : nullptr};
   RunPage page = page_of(judged);
   add_cause(judged, page);
   add_story(judged, page);

@@ -12,6 +12,7 @@
 #include "harness/core/nemesis_op.hpp"
 #include "harness/core/node_marks.hpp"
 #include "harness/core/point.hpp"
+#include "harness/report/content/run_events.hpp"
 #include "harness/report/content/story/fault_words.hpp"
 
 namespace faultline::storytelling {
@@ -222,8 +223,8 @@ class TimelineBuilder {
 
   // One that has ended early is told, too, since a node may have crashed in it.
   void add_comparison(Time at, const Op& done) {
+    if (!deposes_leaders(done)) return;
     const std::string occasion = occasion_of(done);
-    if (occasion == "nodes" || occasion == kErrorsOccasion || occasion == kTwinOccasion) return;
     const std::string what = occasion == "leaders"   ? "while the leaders take turns"
                              : occasion == "restart" ? "across a restart of all nodes"
                                                      : "across a snapshot and a restart";

@@ -171,6 +171,15 @@ TEST(RunEvents, ALeaderThatWasReplacedDuringAFaultIsKnownToLeadOnlyUntilThatFaul
   EXPECT_EQ(leaders_of(story.history()).at(0).until, 5 * kSecond + 1);
 }
 
+TEST(RunEvents, NoLeaderIsKnownDuringAComparisonThatDeposesLeaders) {
+  for (const auto& [across, until] : {std::pair("nodes", kNever), std::pair("leaders", Time{20}),
+                                      std::pair("restart", Time{20})}) {
+    Story story;
+    story.does(10, "leader", "n2").does(20, "compare-answers", across);
+    EXPECT_EQ(leaders_of(story.history()).at(0).until, until) << across;
+  }
+}
+
 TEST(RunEvents, ALeaderThatStandsStillLeadsAgainUnlessAnotherOneDid) {
   Story story;
   story.does(10, "leader", Value::List{"n2", 4})
