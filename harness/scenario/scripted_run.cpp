@@ -17,7 +17,7 @@
 namespace faultline::scenario {
 namespace {
 
-// A comparison of answers may change the leader, or restart the nodes. Holds come beside the
+// A comparison of answers may change the leader, or restart the nodes. Holds do not count as
 // faults.
 bool disturbs(const Step& step) {
   if (step.has("across")) return step.get("across") != Value(kTwinOccasion);
@@ -149,7 +149,9 @@ class ScriptedRun final : public Director {
 
   // A single step may cost more than all others, as when the nodes flood each other.
   bool must_end_at_once() {
-    return !has_sequel_ && budget_ && budget_->is_spent_by_faults(200) && faults_ > 0 &&
+    const bool is_disturbed =
+        faults_ > 0 || std::ranges::contains(setup_.plan.nemeses, kHoldNemesis);
+    return !has_sequel_ && budget_ && budget_->is_spent_by_faults(200) && is_disturbed &&
            may_cut() && !has_twin(scenario());
   }
 

@@ -246,7 +246,7 @@ class CampaignScreen(ScratchTarget):
         self.describe(start=["sh", "-c", panic], client=["sh", "-c", same_id])
         said = self.run_program("campaign --target kv --env virtual --nemesis none --time-limit 1 "
                                 "--rate 10 --seeds 1 --jobs 1 --dir search", 1).stdout
-        self.assertRegex(said, r"(?m)^  failed .*; also ")
+        self.assertRegex(said, r"(?m)^  failed .*\n +also ")
         self.assertIn("ledger is torn", said)
 
 

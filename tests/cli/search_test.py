@@ -240,6 +240,11 @@ class Budgets(Searches):
                 self.assertIn("byte for byte", self.run_program("replay").stdout)
                 self.run_program("replay --from-schedule")
 
+    def test_a_walk_that_only_holds_threads_is_cut(self):
+        self.describe(start=["sh", "-c", "echo up; while sleep 0.1; do echo 1 >>log; done"])
+        walk = "--walk 10 --nemesis hold"
+        self.assertLess(self.events(f"{walk} --syscall-limit 500"), self.events(walk) / 2)
+
     def test_a_scenario_that_is_cut_is_unknown(self):
         self.describe(start=["sh", "-c", "echo up; while sleep 0.1; do echo 1 >>log; done"])
         for steps in ("restart: n1, await: 2s, " * 30, "restart: n1, await: 60s, "):

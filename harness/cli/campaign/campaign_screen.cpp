@@ -31,11 +31,10 @@ void print_distinct_failures(const CampaignSummary& summary, std::size_t lines_l
     const std::string& reason = cause.first.reason;
     std::vector lines{printable(
         fmt::format("{}: {}", counted(cause.runs, "run"), reason.substr(0, reason.find('\n'))))};
-    if (const std::vector<std::string> bugs = cause.known_bug_lines(); !bugs.empty()) {
-      lines.push_back(printable(bugs.front()));
-    } else if (!cause.also.empty()) {
-      lines.push_back(printable("also " + cause.also.front()));
-    }
+    const std::vector<std::string> bugs = cause.known_bug_lines();
+    std::string hints = bugs.empty() ? "" : bugs.front();
+    if (!cause.also.empty()) hints += (bugs.empty() ? "also " : "; also ") + cause.also.front();
+    if (!hints.empty()) lines.push_back(printable(hints));
     const std::string repeat = own_command(cause.first.repeat);
     const ShortTest* const test = cause.short_test();
     lines.push_back(test != nullptr ? command_of(*test)

@@ -55,7 +55,8 @@ Task<Player::Outcome> Player::inject(const Step& step, const Roles& roles) {
   NodeSet members = is_change ? roles.at("nodes").front() : NodeSet();
   for (const Op& op : ops) {
     // An action may flush what the next one would have found, so clients get time in between.
-    if (step.verb == Verb::maintain && &op != ops.data()) co_await stage_.sleep(50 * kMillisecond);
+    if (step.verb == Verb::maintain && &op != ops.data() && load_ != nullptr && load_->is_on())
+      co_await stage_.sleep(50 * kMillisecond);
     if (search_.before_fault) co_await search_.before_fault(op);
     const NodeId member = members.empty() ? 0 : members.extract(members.begin()).value();
     const Op done = co_await carry_out(step, op, member, deadline);

@@ -163,7 +163,7 @@ constexpr WalkRule kWalkRules[] = {
 
     // A twin can put only a few concurrent or unanswered calls in order. So these rounds send
     // writes that race, that a node misses, that take long, or whose leader is lost, and then read.
-    // A budget may end such a walk before any step `name`.
+    // Each step `name` begins a round, and a budget cuts such a walk only there.
     {"RACES", "<SOME_RACES> <SOME_RACES> <SOME_RACES>"},
     {"SOME_RACES", "name: {a: any}; repeat: {times: 8, steps: [<RACE>, read: {via: a}]};"},
     {"EPISODES",

@@ -17,6 +17,13 @@ bool has_sign(const FailureMemory::Run& run, const std::string& sign) {
   return std::ranges::count(run.signs, sign, &FailureSign::key) > 0;
 }
 
+// The workload is no ingredient if the search has no other one.
+bool is_of_api(const FailureMemory::Run& run) {
+  return std::ranges::any_of(run.ingredients, [](const auto& one) {
+    return is_about_api(one.first) || one.first == avoided_workload(kApiWorkload);
+  });
+}
+
 bool tries_again(std::uint64_t seed, const std::string& what) {
   return Rng(seed).split("steering").split(what).chance(1, 16);
 }
@@ -98,9 +105,7 @@ std::vector<std::string> FailureMemory::choose(std::uint64_t seed, const Trigger
   std::map<std::string, std::vector<const RunFailure*>> failures;
   for (const Run& run : runs_) {
     const auto is_covered = [&](const FailureSign& sign) { return triggers.covers(sign.key); };
-    if (run.ingredients.contains(avoided_workload(kApiWorkload)) &&
-        std::ranges::any_of(run.signs, is_covered))
-      continue;
+    if (is_of_api(run) && std::ranges::any_of(run.signs, is_covered)) continue;
     for (const FailureSign& sign : run.signs) failures[sign.key].push_back(&sign.failure);
   }
   std::set<std::string> avoided;

@@ -58,9 +58,8 @@ Opening::Cases Opening::take(const Survey& survey) {
 }
 
 // A single node is cheap, but only its peers can show that a node has recovered other data than
-// they have. So the first cluster that makes the same change is killed there, and restarted. The
-// calls of one piece of work find the node in the same state, so they take turns with the steps and
-// roles that do this work.
+// they have. So the first cluster that makes the same change is killed there, and restarted. Two
+// crashes in one step and role would find nearly the same state, so the classes get different ones.
 std::vector<Case> Opening::crashes_among_peers(const TestPlan& plan, const Candidates& candidates) {
   std::vector<Case> cases;
   if (plan.nodes == 1 || tests_api(plan)) return cases;

@@ -15,6 +15,7 @@ faultline_test(search_test LABEL unit SOURCES
   steering_test.cpp
   step_edits_test.cpp
   step_shrinking_test.cpp
+  sweep_budget_test.cpp
   sweep_test.cpp
   LINK faultline_cli)
 # A program of its own: tests of whole runs handle signals, and its workers would inherit that.

@@ -213,8 +213,10 @@ TEST(Ingredients, ASearchAvoidsTheOnlySizeOfClusterThatFails) {
 
 TEST(Triggers, TheyTakeThePlaceOfAGuess) {
   FailureMemory memory;
-  for (int i = 0; i < 2; ++i)
+  for (int i = 0; i < 2; ++i) {
     memory.add({differs_in("size").signs, {{"workload:api", 5}, {"call:add", 16}}});
+    memory.add({differs_in("size").signs, {{"call:add", 16}}});  // It has no other workload.
+  }
   EXPECT_THAT(memory.choose(1), ElementsAre("call:add"));
   EXPECT_THAT(memory.choose(1, with_trigger({"call:zap"})), ElementsAre("call:zap"));
 }
