@@ -171,7 +171,6 @@ bool Excuses::may_be_removed_late(const std::string& node, Time at) const {
   };
   return std::ranges::any_of(changes_, [&](const Op* change) {
     return !change->error.empty() && change->time <= at &&
-           at <= change->time + run_.plan.recovery_bound &&
            std::ranges::any_of(FaultOp::of(*change)->changes, removes_it);
   });
 }

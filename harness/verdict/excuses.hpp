@@ -40,8 +40,8 @@ class Excuses {
   std::string_view nemesis_that_damaged(const std::string& node, Time at) const;
   // Returns whether the node was no member of the cluster at some time between these two.
   bool was_removed(const std::string& node, Time from, Time to) const;
-  // Returns whether a removal of the node had got no confirmation shortly before that time. It may
-  // still have taken effect after the members were restored.
+  // Returns whether a removal of the node had got no confirmation before that time. It may have
+  // taken effect after the members were restored, and the node may learn of that much later.
   bool may_be_removed_late(const std::string& node, Time at) const;
   // Returns whether the target allows that this node does not come back.
   bool may_stay_down(const std::string& node) const;

@@ -51,6 +51,8 @@ TEST_F(HealthTest, ARemovalWithoutAnAnswerMayTakeEffectAfterTheMembersWereRestor
   never_starts({}, "exited with status 0");
   EXPECT_THAT(said(check()), EndsWith("; but its removal may have taken effect late"));
   EXPECT_EQ(check()->verdict, Verdict::unknown);
+  plan_.recovery_bound = kSecond;
+  EXPECT_EQ(check()->verdict, Verdict::unknown) << "the node may learn of its removal much later";
 }
 
 TEST_F(HealthTest, ALineThatANodeRepeatsIsQuotedOnce) {
