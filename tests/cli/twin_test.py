@@ -53,12 +53,13 @@ class Twin(ScratchTarget):
                          [1, 1, 3], steps)
 
     def test_a_correct_service_has_an_order(self):
-        for scenario in ("stale.yaml", "races.yaml"):
-            said = self.run_program(f"test {scenario} {FIXED}").stdout
+        varying = []  # A twin learns nothing from a run whose answers it happens to repeat.
+        for test in ("stale.yaml", *(f"races.yaml --seed {seed}" for seed in (1, 2, 3))):
+            said = self.run_program(f"test {test} {FIXED}").stdout
             self.assertRegex(said, r"twin +valid +\d+ calls have an order")
-        outcome = json.loads((self.here / "results/latest/twin.json").read_text())
-        self.assertIn("openTicket /ticket/id", outcome["varying"])
-        self.assertNotIn("getTicket /ticket/team", outcome["varying"])
+            varying += json.loads((self.here / "results/latest/twin.json").read_text())["varying"]
+        self.assertIn("openTicket /ticket/id", varying)
+        self.assertNotIn("getTicket /ticket/team", varying)
 
     def test_a_stale_read_is_found_and_judged_again_without_a_twin(self):
         self.skip_barrier()
