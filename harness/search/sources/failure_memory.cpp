@@ -17,7 +17,7 @@ bool has_sign(const FailureMemory::Run& run, const std::string& sign) {
   return std::ranges::count(run.signs, sign, &FailureSign::key) > 0;
 }
 
-// The workload is no ingredient if the search has no other one.
+// Looks at the calls, too, since a search with only one workload does not list that as avoidable.
 bool is_of_api(const FailureMemory::Run& run) {
   return std::ranges::any_of(run.ingredients, [](const auto& one) {
     return is_about_api(one.first) || one.first == avoided_workload(kApiWorkload);

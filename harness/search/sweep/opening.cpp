@@ -57,9 +57,9 @@ Opening::Cases Opening::take(const Survey& survey) {
   return cases;
 }
 
-// A single node is cheap, but only its peers can show that a node has recovered other data than
-// they have. So the first cluster that makes the same change is killed there, and restarted. Two
-// crashes in one step and role would find nearly the same state, so the classes get different ones.
+// A crash on a single node cannot show that replicas differ after the recovery. So each class of
+// change that a single node made first gets one more crash, in the first cluster that makes it. The
+// crashes are spread over steps and roles, since two in the same ones meet nearly the same state.
 std::vector<Case> Opening::crashes_among_peers(const TestPlan& plan, const Candidates& candidates) {
   std::vector<Case> cases;
   if (plan.nodes == 1 || tests_api(plan)) return cases;
