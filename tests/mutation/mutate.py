@@ -25,7 +25,8 @@ ROOT = Path(__file__).resolve().parents[2]
 GUARDS_PER_FILE = 1024  # so that an edit does not change the numbers in other files
 PLAIN_TIMEOUT_S = 240
 SWITCHBOARD = "mutation/switchboard"  # in the build; each test finds a file of its own there
-NOT_INSTRUMENTED = {"answer_code.cpp"}  # it runs inside other programs, and can call nothing
+# These run inside other programs, and can call nothing.
+NOT_INSTRUMENTED = {"answer_code.cpp", "sdk_library.cpp"}
 
 
 @dataclass(frozen=True)

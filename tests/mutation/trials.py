@@ -11,6 +11,7 @@ from pathlib import Path
 
 NO_GUARD = -1
 OUTPUT_KEPT = 600  # the last bytes that a test printed
+PROJECT = Path(__file__).resolve().parents[2]
 
 
 class Switchboard:
@@ -65,6 +66,16 @@ class Trial:
         return self.code == 0
 
 
+def environment_of_tests() -> dict[str, str]:
+    """Tests count on the variables that ctest's presets set."""
+    presets = json.loads((PROJECT / "CMakePresets.json").read_text())["testPresets"]
+    [base] = [preset for preset in presets if preset["name"] == "base"]
+    variables = {name: value.replace("${sourceDir}", str(PROJECT))
+                 .replace("$penv{PATH}", os.environ["PATH"])
+                 for name, value in base["environment"].items()}
+    return {**os.environ, **variables, "TMPDIR": "/tmp"}
+
+
 def run_test(test: Test, files: dict[Path, Path], timeout_s: float) -> Trial:
     """Runs a test that finds the values of `files` in the place of its keys.
 
@@ -74,7 +85,7 @@ def run_test(test: Test, files: dict[Path, Path], timeout_s: float) -> Trial:
     def quote(path: Path | str) -> str:
         return shlex.quote(str(path))
 
-    project = quote(Path(__file__).resolve().parents[2])
+    project = quote(PROJECT)
     home = quote(Path.home())
     unshare = ["unshare", "--mount", "--net", "--pid", "--fork", "--kill-child", "--mount-proc"]
     if os.geteuid() != 0:
@@ -94,7 +105,7 @@ def run_test(test: Test, files: dict[Path, Path], timeout_s: float) -> Trial:
             code = subprocess.run(
                 ["setpriv", "--pdeathsig", "KILL", *unshare, "sh", "-c",
                  " && ".join(steps) + "; exit $?"],
-                env={**os.environ, "TMPDIR": "/tmp"}, stdin=subprocess.DEVNULL, stdout=output,
+                env=environment_of_tests(), stdin=subprocess.DEVNULL, stdout=output,
                 stderr=output, timeout=timeout_s, check=False).returncode
         except subprocess.TimeoutExpired:
             code = None
