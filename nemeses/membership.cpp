@@ -318,10 +318,18 @@ class Members final : public Nemesis {
         done = bool(added);
         why = node_name(*missing) + ": " + (done ? "added, but not listed" : added.error().message);
       }
-      if (!done || --quick_additions < 0) co_await sleep_until(clock, clock.now() + kRetryInterval);
+      if (done && --quick_additions >= 0) continue;
+      const Duration waited = are_all ? 0 : clock.now() - (deadline - kPatience);
+      co_await sleep_until(clock, clock.now() + pause_after(waited));
     }
     changed_ = false;
     co_return "";
+  }
+
+  // Each attempt on a real system may start a program, so a cluster that keeps refusing is asked
+  // less and less often.
+  Duration pause_after(Duration waited) const {
+    return context_.is_slow && waited > 5 * kSecond ? waited / 4 : kRetryInterval;
   }
 
   std::optional<NodeId> first_without_vote() const {

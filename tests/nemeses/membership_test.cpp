@@ -294,6 +294,17 @@ TEST_F(MembershipTest, ARestorationThatFailsSaysSoInTheEnd) {
   EXPECT_THAT(nemesis->healing(), SizeIs(1));
 }
 
+TEST_F(MembershipTest, ARealSystemThatKeepsRefusingIsAskedLessAndLessOften) {
+  NemesisContext context = nemesis_context(environment, target);
+  context.is_slow = true;
+  nemesis = *make_membership(context);
+  change("remove", "n2");
+  cluster.refuses = 1'000'000;
+  EXPECT_FALSE(carry_out(nemesis->healing().front()).error.empty());
+  EXPECT_GE(environment.clock().now(), 60 * kSecond);
+  EXPECT_LT(cluster.deeds.size(), 50U);
+}
+
 struct MembershipOfOneTest : MembershipTest {
   MembershipOfOneTest() : MembershipTest(1) {}
 };
