@@ -16,3 +16,4 @@ commitlog_segment_size: 4MiB
 read_request_timeout: 1s
 write_request_timeout: 1s
 counter_write_request_timeout: 1s
+{set:limits}

@@ -3,7 +3,7 @@
 # root, and its processes, which leave the group, must end with it. An ordinary user who may not
 # make namespaces, as on Ubuntu 24.04, runs it without them. Any but the first node is a hot standby
 # of that one.
-# usage: start.sh ADDRESS ADDRESSES-OF-ALL alike|mixed SCANS TABLES
+# usage: start.sh ADDRESS ADDRESSES-OF-ALL alike|mixed SCANS TABLES usual|small
 set -eu
 postgresql=$(dirname "$0")/postgresql.sh
 apart="unshare --user --map-user=1000 --map-group=1000 --ipc --pid --fork --kill-child"
@@ -46,6 +46,10 @@ END
 fi
 standbys=
 if [ "$4" = mixed ] && [ "$3" != "$primary" ]; then standbys='*'; fi
+limits='-c shared_buffers=32MB'
+[ "${7:-}" != small ] || limits='-c shared_buffers=1MB -c wal_buffers=32kB -c work_mem=64kB
+  -c checkpoint_timeout=30s -c autovacuum_naptime=1s -c autovacuum_vacuum_threshold=1'
+# shellcheck disable=SC2086  # these are several options
 exec "$postgresql" postgres -D data -c listen_addresses="$2" -c unix_socket_directories= \
   -c synchronous_standby_names="$standbys" \
-  -c deadlock_timeout=100ms -c shared_buffers=32MB -c dynamic_shared_memory_type=mmap
+  -c deadlock_timeout=100ms -c dynamic_shared_memory_type=mmap $limits

@@ -1,6 +1,6 @@
 #!/bin/sh
 # Runs a Redis and its sentinel in the current directory. The first node is master at first.
-# usage: start.sh ADDRESS ADDRESSES
+# usage: start.sh ADDRESS ADDRESSES [usual|small]
 set -eu
 address=$1
 first=${2%%,*}
@@ -15,6 +15,13 @@ appendonly yes
 appendfsync always
 repl-diskless-sync-delay 0
 replica-announce-ip $address
+END
+  [ "${3:-}" != small ] || cat >>redis.conf <<END
+repl-backlog-size 16kb
+auto-aof-rewrite-min-size 4kb
+list-max-ziplist-size 2
+set-max-intset-entries 4
+stream-node-max-entries 4
 END
   [ "$address" = "$first" ] || echo "replicaof $first 6379" >>redis.conf
   cat >sentinel.conf <<END
