@@ -65,7 +65,7 @@ WalkSetup setup_of_walk(const Request& request, const TargetEntry& target, const
     setup.abilities |= WalkSetup::snapshots;
   if (plan.is_in_virtual_time() && plan.power_failure != "none")
     setup.abilities |= WalkSetup::power;
-  constexpr int kSyscallsOfLongWalk = 100'000;  // These two would use up a smaller limit alone.
+  constexpr int kSyscallsOfLongWalk = 75'000;  // These two would use up a smaller limit alone.
   if (!traits_of(plan.environment).emulates_kernel ||
       (plan.syscall_limit > 0 && plan.syscall_limit < kSyscallsOfLongWalk))
     return setup;

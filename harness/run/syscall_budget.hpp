@@ -34,6 +34,8 @@ class SyscallBudget {
   bool is_spent_by_faults(int percent = 100) const {
     return has_made(std::max<std::int64_t>(plan_.syscall_limit, before_) * percent / 100);
   }
+  // Returns whether the faults have cost so much that even one under way is broken off.
+  bool is_overspent() const { return is_spent_by_faults(200); }
 
  private:
   bool has_made(std::int64_t calls) const {

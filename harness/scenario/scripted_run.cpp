@@ -151,8 +151,8 @@ class ScriptedRun final : public Director {
   bool must_end_at_once() {
     const bool is_disturbed =
         faults_ > 0 || std::ranges::contains(setup_.plan.nemeses, kHoldNemesis);
-    return !has_sequel_ && budget_ && budget_->is_spent_by_faults(200) && is_disturbed &&
-           may_cut() && !has_twin(scenario());
+    return !has_sequel_ && budget_ && budget_->is_overspent() && is_disturbed && may_cut() &&
+           !has_twin(scenario());
   }
 
   bool is_surveyed() const { return surveyor_ && setup_.plan.survey; }

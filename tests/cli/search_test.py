@@ -240,10 +240,12 @@ class Budgets(Searches):
                 self.assertIn("byte for byte", self.run_program("replay").stdout)
                 self.run_program("replay --from-schedule")
 
-    def test_a_walk_that_only_holds_threads_is_cut(self):
+    def test_a_run_that_only_holds_threads_is_cut(self):
         self.describe(start=["sh", "-c", "echo up; while sleep 0.1; do echo 1 >>log; done"])
-        walk = "--walk 10 --nemesis hold"
-        self.assertLess(self.events(f"{walk} --syscall-limit 500"), self.events(walk) / 2)
+        for kind in ("--walk 10", "--time-limit 60 --rate 5"):
+            with self.subTest(kind):
+                run = f"{kind} --nemesis hold"
+                self.assertLess(self.events(f"{run} --syscall-limit 500"), self.events(run) / 2)
 
     def test_a_scenario_that_is_cut_is_unknown(self):
         self.describe(start=["sh", "-c", "echo up; while sleep 0.1; do echo 1 >>log; done"])
@@ -267,7 +269,7 @@ class Budgets(Searches):
             self.run_program(f"campaign --target ./kv --env virtual --no-sweep --cpu 10m "
                              f"--seeds 1-2 --dir {folder} {option}")
             for run in self.records(folder):
-                self.assertEqual("--syscall-limit 18000" in run["repeat"], is_limited)
+                self.assertEqual("--syscall-limit 13500" in run["repeat"], is_limited)
 
     def test_a_scenario_does_not_draw_a_setting_that_was_added_for_searches(self):
         size = {"choices": ["usual", "small"], "drawn": True, "in_scenarios": False}

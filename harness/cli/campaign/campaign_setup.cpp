@@ -13,12 +13,12 @@
 namespace faultline::cli {
 namespace {
 
-// A random run gets about a three-hundredth of the budget, since many short runs with different
+// A random run gets about a four-hundredth of the budget, since many short runs with different
 // options find more than a few long ones. Below the least limit, most of a run would be its start
 // and its last checks. Returns 0 if there is no budget, or if the user has said how long runs are.
 int syscall_limit_of(const CampaignOptions& options, const Cells& cells, std::uint64_t seed) {
   constexpr std::int64_t kSyscallsInSecond = 9'000;  // of CPU
-  constexpr std::int64_t kRunsInBudget = 300;
+  constexpr std::int64_t kRunsInBudget = 400;
   constexpr std::int64_t kLeast = 12'000;
   const Request& request = options.request;
   const auto is_real = [](const TestPlan& plan) {

@@ -87,7 +87,9 @@ Task<Op> Player::carry_out(const Step& step, Op op, NodeId member, Time deadline
   const Duration election = election_time(traits_of(setup_.plan.environment).runs_programs, 0);
   const bool is_needless = step.verb == Verb::add_member && cast_.is_voter(member);
   const SyscallBudget budget(setup_.plan, *setup_.parts.environment);
-  for (Duration pause = 50 * kMillisecond;; pause = std::min(2 * pause, kSecond)) {
+  const Time begin = stage_.now();
+  constexpr Duration kFirstPause = 50 * kMillisecond;
+  for (Duration pause = kFirstPause;; pause = std::min(2 * pause, kSecond)) {
     Op done = co_await stage_.inject(op);
     if ((insists || must_fail) && step.verb == Verb::hand_over && waits_for_outcome(step)) {
       const ClusterWait heir{"leader", {member}};
@@ -96,9 +98,10 @@ Task<Op> Player::carry_out(const Step& step, Op op, NodeId member, Time deadline
         done.error = led.has_happened ? Symbol() : Symbol::of("it did not become the leader");
     }
     if (is_needless && !done.error.empty()) done.error = Symbol::of("it is a voter already");
-    // The first attempts are soon made, and a node may just have started.
-    const bool gives_up =
-        stage_.now() >= deadline || (budget.is_spent() && pause >= 400 * kMillisecond);
+    // A node may just have started, so even a costly action is tried twice, and for as long as an
+    // election takes.
+    const bool had_chances = pause > kFirstPause && stage_.now() >= begin + election;
+    const bool gives_up = stage_.now() >= deadline || (had_chances && budget.is_spent());
     if (done.error.empty() || !insists || is_needless || gives_up) co_return done;
     co_await stage_.sleep(pause);
   }

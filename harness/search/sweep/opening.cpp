@@ -3,10 +3,13 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
+#include <ranges>
 #include <tuple>
 
 #include "harness/core/rng.hpp"
 #include "harness/planning/assembly.hpp"
+#include "harness/scenario/language.hpp"
 #include "harness/search/records/fresh_seeds.hpp"
 
 namespace faultline::sweep {
@@ -18,86 +21,93 @@ std::string key_of(const Case& one) {
                      one.site->role, one.treatment->fault, one.treatment->sequel);
 }
 
+// The few cases that test a change of a file best. A sync gets a power failure, since a kill loses
+// no unsynced data. A rename gets a crash on both sides, since it switches between two files.
+struct BasicTest {
+  const char* faults;  // One of these is enough.
+  const char* calls;
+  bool needs_peers;  // A single node cannot show that replicas differ after the recovery.
+};
+constexpr std::array<BasicTest, 4> kBasicTests{{
+    {"kill", "create write truncate rename unlink", true},
+    {"kill-before", "rename", true},
+    {"power", "sync", true},
+    {"enospc eio", "create write sync rename", false},
+}};
+
+// A crash is followed by a plain restart, since an election may repair the damage.
+bool belongs_to(const BasicTest& test, const Case& one) {
+  const Treatment& treatment = *one.treatment;
+  return scenario::is_among(treatment.fault, test.faults) &&
+         scenario::is_among(name_of(*call_of(one.site->point)), test.calls) &&
+         (treatment.is_crash() ? treatment.sequel == "comeback"
+                               : treatment.sequel.starts_with("live-on"));
+}
+
 }  // namespace
 
 // The sweep has time for only a few cases of each survey. More would queue up and delay the full
-// list, which chooses better sites. Most go to the classes that only this survey has reached so
-// far, since their code runs rarely, and above all to changes of the node's state. One more is in
-// the class with the most sites, or else a log's writes would wait long for most of their faults.
+// list, which chooses better sites. A case in a scenario of the API costs several times as much as
+// the same strike elsewhere, so those scenarios wait for the full list if there are others.
 Opening::Cases Opening::take(const Survey& survey) {
-  constexpr std::size_t kCasesOfChange = 3;
-  constexpr std::size_t kMaxOfNewClasses = 8;
-  const std::set<std::string> of_state = classes_of_state({&survey, 1});
+  if (tests_api(survey.plan) && has_other_workload_) return {};
+  has_other_workload_ = !tests_api(survey.plan);
   Candidates all;
   for (const Case& one : cases_of({&survey, 1})) {
     if (one.site->step > 0) all.emplace_back(one, class_of(one.site->point));
   }
+  if (all.empty()) return {};
   if (is_fresh_seed(survey.plan.seed)) Rng(survey.plan.seed).split("opening").shuffle(all);
-  Candidates changes;
-  Candidates others;
-  for (const auto& one : all) {
-    if (!of_class_.contains(one.second))
-      (of_state.contains(one.second) ? changes : others).push_back(one);
+  Cases cases{basic_tests(survey, all)};
+  const Case other = with_rarest_fault(survey, all);
+  const bool is_new_fault = of_fault_[other.treatment->fault] == 1;
+  if (is_new_fault) {
+    cases.urgent.insert(cases.urgent.begin(), other);
+  } else {
+    cases.others.push_back(other);
   }
-  Cases cases{crashes_among_peers(survey.plan, all)};
-  std::size_t new_changes = 0;
-  std::size_t new_others = 0;
-  for (const auto& [one, name] : all) {
-    if (!of_class_.emplace(name, 0).second) continue;
-    ++(of_state.contains(name) ? new_changes : new_others);
-    if (survey.plan.nodes == 1 && of_state.contains(name)) struck_alone_.insert(name);
+  return cases;
+}
+
+// Returns the basic tests that the survey's changes of state still lack. Classes that few surveys
+// have reached come first, since no later one may reach them. The cases are spread over steps and
+// roles, since two in the same ones meet nearly the same state.
+std::vector<Case> Opening::basic_tests(const Survey& survey, const Candidates& candidates) {
+  constexpr std::size_t kMaxCases = 8;
+  const std::set<std::string> of_state = classes_of_state({&survey, 1});
+  for (const std::string& name : of_state) ++surveys_of_class_[name];
+  std::map<std::tuple<int, std::size_t, std::string>, std::vector<Case>> lacking;
+  for (const auto& [one, name] : candidates) {
+    for (std::size_t test = 0; test < kBasicTests.size() && of_state.contains(name); ++test) {
+      const bool wants_peers = kBasicTests.at(test).needs_peers && survey.plan.nodes > 1;
+      const int nodes = nodes_of_test_[{test, name}];
+      if (nodes <= (wants_peers ? 1 : 0) && belongs_to(kBasicTests.at(test), one))
+        lacking[{surveys_of_class_[name], test, name}].push_back(one);
+    }
   }
-  const auto by_cases = [this](const std::string& name) { return of_class_[name]; };
-  cases.of_new_classes.append_range(
-      choose(changes, std::min(kCasesOfChange * new_changes, kMaxOfNewClasses), by_cases));
-  cases.of_new_classes.append_range(choose(others, std::min<std::size_t>(new_others, 1), by_cases));
+  std::vector<Case> cases;
+  std::map<std::pair<std::size_t, std::string>, int> turns;
+  for (const auto& [key, its] : lacking | std::views::take(kMaxCases)) {
+    const Case& best = *std::ranges::min_element(its, {}, [&](const Case& one) {
+      return std::pair(turns[{one.site->step, one.site->role}], of_fault_[one.treatment->fault]);
+    });
+    ++turns[{best.site->step, best.site->role}];
+    nodes_of_test_[{std::get<1>(key), std::get<2>(key)}] = survey.plan.nodes;
+    cases.push_back(keep(best));
+  }
+  return cases;
+}
+
+// Among equals it takes the class with the most sites, or else a log's writes would wait long for
+// most of their faults.
+Case Opening::with_rarest_fault(const Survey& survey, const Candidates& candidates) {
   std::map<std::string, std::ptrdiff_t> sites;
   for (const Site& site : survey.sites) ++sites[class_of(site.point)];
-  cases.others = choose(all, 1, [&sites](const std::string& name) { return -sites[name]; });
-  return cases;
-}
-
-// A crash on a single node cannot show that replicas differ after the recovery. So each class of
-// change that a single node made first gets one more crash, in the first cluster that makes it. The
-// crashes are spread over steps and roles, since two in the same ones meet nearly the same state.
-std::vector<Case> Opening::crashes_among_peers(const TestPlan& plan, const Candidates& candidates) {
-  std::vector<Case> cases;
-  if (plan.nodes == 1 || tests_api(plan)) return cases;
-  std::map<std::string, std::vector<Case>> crashes;  // by class
-  for (const auto& [one, name] : candidates) {
-    if (one.treatment->is_crash() && one.treatment->sequel == "comeback" &&
-        struck_alone_.contains(name))
-      crashes[name].push_back(one);
-  }
-  std::map<std::pair<std::size_t, std::string>, int> turns;
-  const auto turns_of = [&turns](const Case& one) -> int& {
-    return turns[{one.site->step, one.site->role}];
+  const auto rank = [&](const Candidates::value_type& one) {
+    const std::string& fault = one.first.treatment->fault;
+    return std::tuple(of_pair_[{fault, one.second}], of_fault_[fault], -sites[one.second]);
   };
-  for (const auto& [name, its] : crashes) {
-    const Case& one = *std::ranges::min_element(its, {}, turns_of);
-    ++turns_of(one);
-    struck_alone_.erase(name);
-    cases.push_back(keep(one));
-  }
-  return cases;
-}
-
-std::vector<Case> Opening::choose(Candidates& candidates, std::size_t count,
-                                  const std::function<std::ptrdiff_t(const std::string&)>& rank) {
-  std::vector<Case> cases;
-  while (cases.size() < count && !candidates.empty()) {
-    const auto best = std::ranges::min_element(candidates, {}, [&](const auto& one) {
-      const std::string& fault = one.first.treatment->fault;
-      return std::tuple(of_pair_[{fault, one.second}], of_fault_[fault], rank(one.second));
-    });
-    const Case& its = best->first;
-    ++of_fault_[its.treatment->fault];
-    ++of_class_[best->second];
-    ++of_pair_[{its.treatment->fault, best->second}];
-    cases.push_back(keep(its));
-    candidates.erase(best);
-  }
-  return cases;
+  return keep(std::ranges::min_element(candidates, {}, rank)->first);
 }
 
 std::vector<Case> Opening::take_first(const std::vector<Case>& cases, std::size_t count) {
@@ -110,6 +120,8 @@ std::vector<Case> Opening::take_first(const std::vector<Case>& cases, std::size_
 
 Case Opening::keep(const Case& one) {
   given_.insert(key_of(one));
+  ++of_fault_[one.treatment->fault];
+  ++of_pair_[{one.treatment->fault, class_of(one.site->point)}];
   const Survey& kept = kept_.emplace_back(
       Survey{one.survey->plan, {*one.site}, {*one.treatment}, one.survey->position});
   return {&kept, kept.sites.data(), kept.treatments.data()};

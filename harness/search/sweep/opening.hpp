@@ -3,7 +3,6 @@
 #pragma once
 
 #include <deque>
-#include <functional>
 #include <map>
 #include <set>
 #include <string>
@@ -16,12 +15,11 @@ namespace faultline::sweep {
 class Opening {
  public:
   struct Cases {
-    std::vector<Case> of_new_classes;  // Cases of classes that are new, or new in a cluster.
+    std::vector<Case> urgent;  // Basic tests of changes of state, and the first case of a fault.
     std::vector<Case> others;
   };
 
-  // Returns a few cases of the next survey, with the pairs of a fault and a class that have had the
-  // fewest. They point into the opening.
+  // Returns a few cases of the next survey. They point into the opening.
   Cases take(const Survey& survey);
   // Returns up to `count` of these cases, in their order, leaving out those like an earlier one.
   std::vector<Case> take_first(const std::vector<Case>& cases, std::size_t count);
@@ -33,18 +31,18 @@ class Opening {
  private:
   using Candidates = std::vector<std::pair<Case, std::string>>;  // with their classes
 
-  // Moves up to `count` of the candidates into the opening. The lowest rank of a class breaks ties.
-  std::vector<Case> choose(Candidates& candidates, std::size_t count,
-                           const std::function<std::ptrdiff_t(const std::string&)>& rank);
-  std::vector<Case> crashes_among_peers(const TestPlan& plan, const Candidates& candidates);
+  std::vector<Case> basic_tests(const Survey& survey, const Candidates& candidates);
+  Case with_rarest_fault(const Survey& survey, const Candidates& candidates);
   Case keep(const Case& one);
 
   std::deque<Survey> kept_;  // Each has the one site and the one treatment of a case.
   std::set<std::string> given_;  // It has the keys of those cases.
   std::map<std::string, int> of_fault_;
-  std::map<std::string, int> of_class_;  // It has every class that a survey has reached.
   std::map<std::pair<std::string, std::string>, int> of_pair_;  // of a fault and a class
-  std::set<std::string> struck_alone_;  // The changes of state that only a single node has made.
+  std::map<std::string, int> surveys_of_class_;  // So many surveys have made this change of state.
+  // The size of the cluster in which a class has had a basic test, or 0.
+  std::map<std::pair<std::size_t, std::string>, int> nodes_of_test_;
+  bool has_other_workload_ = false;  // Some survey was not of the API.
 };
 
 }  // namespace faultline::sweep

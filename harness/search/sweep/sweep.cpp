@@ -245,8 +245,7 @@ void Sweep::open(std::size_t position) {
     const TestPlan& plan = *plans_[position];
     const Opening::Cases cases = opening_.take(
         {plan, stored_sites(file_of(position)), treatments_for(plan, true), position});
-    // The cases of new classes overtake those that wait.
-    const std::vector<std::size_t> early = add_cases(cases.of_new_classes);
+    const std::vector<std::size_t> early = add_cases(cases.urgent);
     own_cases_.insert(own_cases_.begin(), early.begin(), early.end());
     std::ranges::copy(add_cases(cases.others), std::back_inserter(own_cases_));
   }

@@ -3,6 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <string>
 
 #include "harness/search/sweep/sweep.hpp"
@@ -49,9 +50,11 @@ TEST_F(SweepWithRepeat, TheBestCasesDoNotWaitForItAndAvoidWhatTheirSurveyDid) {
   play(0, true);
   play(2, true);
   EXPECT_THAT(sweep_.open_surveys(), ElementsAre(4));
-  EXPECT_THAT(sweep_.propose_case()->test.plan.avoided, ElementsAre("call:txn"));
   int cases = 0;
-  while (sweep_.propose_case()) ++cases;
+  for (; const auto trial = sweep_.propose_case(); ++cases) {
+    const TestPlan& plan = trial->test.plan;
+    EXPECT_EQ(std::ranges::contains(plan.avoided, "call:txn"), plan.scenario_name == "a");
+  }
   EXPECT_GT(cases, 100);
 }
 

@@ -7,6 +7,7 @@
 #include <map>
 #include <nlohmann/json.hpp>
 #include <numeric>
+#include <ranges>
 #include <set>
 #include <span>
 #include <stdexcept>
@@ -26,6 +27,7 @@ namespace faultline::sweep::sweep_test {
 namespace {
 
 using testing::ElementsAre;
+using testing::EndsWith;
 using testing::HasSubstr;
 using testing::Not;
 using testing::SizeIs;
@@ -114,72 +116,80 @@ TEST(Sweep, TheFaultsTakeTurnsInTheFirstRound) {
   EXPECT_THAT(first_round, testing::Each(testing::Pair(testing::_, 2)));
 }
 
-TEST(Sweep, TheOpeningTriesEachFaultBeforeAnyTwice) {
-  Survey survey{plan_of_etcd(3), {}, treatments_for(plan_of_etcd(3))};
-  for (const char* point : {"write a", "rename a", "send node", "hold f before lock 1"})
+Survey survey_of(int nodes, std::initializer_list<const char*> points) {
+  Survey survey{plan_of_etcd(nodes), {}, treatments_for(plan_of_etcd(nodes))};
+  for (const char* point : points)
     survey.sites.push_back({.step = 1, .point = point, .takes_space = true});
+  return survey;
+}
+
+// Leaves out the first case of each fault that no basic test has.
+std::vector<std::string> basic_tests_in(const Opening::Cases& cases) {
+  std::vector<std::string> names;
+  for (const Case& one : cases.urgent | std::views::drop(cases.others.empty() ? 1 : 0))
+    names.push_back(one.treatment->fault + " at " + one.site->point);
+  return names;
+}
+
+TEST(Sweep, TheOpeningSoonTriesEachFault) {
+  Survey survey = survey_of(3, {"write a", "rename a", "send node", "hold f before lock 1"});
   survey.sites.push_back({.step = 0, .point = "write b"});
   Opening opening;
   std::vector<Case> cases;
-  for (; survey.position < 6; ++survey.position) {
-    const Opening::Cases taken = opening.take(survey);
-    EXPECT_THAT(taken.of_new_classes, SizeIs(survey.position == 0 ? 7 : 0));
-    std::ranges::copy(taken.of_new_classes, std::back_inserter(cases));
-    std::ranges::copy(taken.others, std::back_inserter(cases));
-  }
+  for (; survey.position < 7; ++survey.position) cases.append_range(opening.take(survey).urgent);
   survey.sites.clear();
-  ASSERT_THAT(cases, SizeIs(13));
-  EXPECT_THAT(faults_in(std::span(cases).first(11)), SizeIs(11));
-  EXPECT_EQ(cases.back().survey->position, 5U);
+  EXPECT_THAT(faults_in(cases), SizeIs(11));
+  EXPECT_EQ(cases.back().survey->position, 6U);
   for (const Case& one : cases) EXPECT_EQ(one.site->step, 1U);
+  EXPECT_TRUE(opening.has_like(cases.front()));
 }
 
-TEST(Sweep, TheOpeningGivesMostCasesToStateThatNoEarlierScenarioHasChanged) {
-  Survey survey{plan_of_etcd(3), {}, treatments_for(plan_of_etcd(3))};
-  const auto reach = [&survey](std::initializer_list<const char*> points) {
-    for (const char* point : points)
-      survey.sites.push_back({.step = 1, .point = point, .takes_space = true});
-  };
+TEST(Sweep, EachChangeOfStateGetsOneCrashAndOneError) {
   Opening opening;
-  reach({"write log", "sync log"});
-  const Case first = opening.take(survey).of_new_classes.at(0);
-  EXPECT_TRUE(opening.has_like(first));
-  reach({"create lock", "unlink lock", "write snap", "rename snap"});
-  std::map<std::string, int> of_file;
-  for (const Case& one : opening.take(survey).of_new_classes)
-    ++of_file[one.site->point.substr(one.site->point.find(' ') + 1)];
-  EXPECT_EQ(of_file, (std::map<std::string, int>{{"lock", 1}, {"snap", 6}}));
+  const Survey survey = survey_of(3, {"write log", "sync log", "create lock", "unlink lock"});
+  const Opening::Cases first = opening.take(survey);
+  EXPECT_THAT(basic_tests_in(first), ElementsAre("kill at write log", "power at sync log",
+                                                 "eio at sync log", "enospc at write log"));
+  EXPECT_EQ(first.urgent.at(1).treatment->sequel, "comeback");
+  EXPECT_THAT(basic_tests_in(opening.take(survey)), SizeIs(0));
 }
 
-TEST(Sweep, AChangeThatASingleNodeHasMadeFirstGetsOneCrashInACluster) {
-  const auto survey_on = [](int nodes) {
-    return Survey{plan_of_etcd(nodes),
-                  {{.step = 1, .point = "rename snap"}, {.step = 1, .point = "create lock"}},
-                  treatments_for(plan_of_etcd(nodes))};
-  };
+TEST(Sweep, ALaterScenarioMakesUpForTheBasicTestsThatDidNotFit) {
   Opening opening;
-  opening.take(survey_on(1));
-  EXPECT_THAT(opening.take(survey_on(1)).of_new_classes, SizeIs(0));
-  const std::vector<Case> cases = opening.take(survey_on(3)).of_new_classes;
-  ASSERT_THAT(cases, SizeIs(1));
-  EXPECT_EQ(cases[0].site->point, "rename snap");
-  EXPECT_TRUE(cases[0].treatment->is_crash());
-  EXPECT_EQ(cases[0].treatment->sequel, "comeback");
-  EXPECT_THAT(opening.take(survey_on(3)).of_new_classes, SizeIs(0));
+  EXPECT_THAT(basic_tests_in(opening.take(survey_of(3, {"rename a", "rename b", "rename c"}))),
+              SizeIs(8));
+  EXPECT_THAT(basic_tests_in(opening.take(survey_of(3, {"rename c", "rename d"}))),
+              ElementsAre("kill at rename d", "kill-before at rename d", EndsWith("at rename d"),
+                          EndsWith("at rename c")));
 }
 
-TEST(Sweep, TheCrashesInAClusterTakeTurnsWithTheRoles) {
-  Survey survey{plan_of_etcd(1), {}, treatments_for(plan_of_etcd(3))};
-  for (const char* role : {"follower", "leader"}) {
-    for (const char* point : {"write snap", "rename snap"})
-      survey.sites.push_back({.step = 1, .point = point, .role = role});
-  }
+TEST(Sweep, AChangeThatASingleNodeHasMadeFirstGetsItsCrashesInAClusterToo) {
   Opening opening;
-  opening.take(survey);
-  survey.plan.nodes = 3;
-  const std::vector<Case> cases = opening.take(survey).of_new_classes;
-  ASSERT_THAT(cases, SizeIs(2));
-  EXPECT_NE(cases[0].site->role, cases[1].site->role);
+  opening.take(survey_of(1, {"rename snap"}));
+  EXPECT_THAT(basic_tests_in(opening.take(survey_of(1, {"rename snap"}))), SizeIs(0));
+  EXPECT_THAT(basic_tests_in(opening.take(survey_of(3, {"rename snap"}))),
+              ElementsAre("kill at rename snap", "kill-before at rename snap"));
+  EXPECT_THAT(basic_tests_in(opening.take(survey_of(3, {"rename snap"}))), SizeIs(0));
+}
+
+TEST(Sweep, TheBasicTestsTakeTurnsWithTheRoles) {
+  Survey survey = survey_of(3, {});
+  for (const char* role : {"follower", "leader"})
+    survey.sites.push_back({.step = 1, .point = "rename snap", .role = role});
+  Opening opening;
+  const std::vector<Case> cases = opening.take(survey).urgent;
+  ASSERT_THAT(cases, SizeIs(4));
+  EXPECT_NE(cases[1].site->role, cases[2].site->role);
+}
+
+TEST(Sweep, TheOpeningLeavesAPointOfTheApiToACheaperScenario) {
+  Survey survey = survey_of(3, {"sync log"});
+  survey.plan.workload = "api";
+  EXPECT_THAT(Opening().take(survey).urgent, SizeIs(3)) << "there may be no other";
+  Opening opening;
+  opening.take(survey_of(3, {"send node"}));
+  EXPECT_THAT(opening.take(survey).urgent, SizeIs(0));
+  EXPECT_THAT(basic_tests_in(opening.take(survey_of(3, {"sync log"}))), SizeIs(2));
 }
 
 TEST(Sweep, AClassBeginsWithItsRarestPoint) {
