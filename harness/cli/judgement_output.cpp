@@ -106,7 +106,8 @@ std::vector<std::string> untested_in(const Report& report, const TestPlan& plan)
   for (const Report& part : report.parts) {
     if (part.verdict == Verdict::unknown && report.verdict != Verdict::unknown &&
         !is_beside_the_point(report.verdict, part.checker, part.verdict))
-      all.push_back(fmt::format("the check {} has no verdict", shown_name_of(part, plan)));
+      all.push_back(fmt::format("the check {} ({})", shown_name_of(part, plan),
+                                printable(part.reason.substr(0, part.reason.find('\n')))));
   }
   if (!text_of_unreached(report).empty()) all.push_back(text_of_unreached(report));
   for (const auto& [rules, limit] : rule_coverage_of(report).limits)

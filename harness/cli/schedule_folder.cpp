@@ -152,7 +152,7 @@ class ScheduleFolder {
       return;
     }
     print_row(fmt::format("{} others", skipped_.size()), "skipped",
-              "they need what this test lacks; --verbose says what");
+              "the target or the options lack what they need; --verbose says what");
   }
 
   // Each row of the catalogue has its reason, so only the first violation is told in full.
@@ -268,8 +268,8 @@ class ScheduleFolder {
     if (options_.json) {
       fmt::print("{}\n", dump_line(results_json(done.judgement, plan, done.run)));
     } else if (!is_catalogue_) {
-      fmt::print("{}: {}{}: {}\n", result.name,
-                 often.empty() ? "" : often + ", the last: ", run_line(done), to_string(verdict));
+      fmt::print("{}: {}{}: {}\n", result.name, last_of_runs(runs), run_line(done),
+                 to_string(verdict));
       if (const std::string text = text_of_unreached(done.judgement.report); !text.empty())
         fmt::print("  but {}\n", text);
       if (verdict != Verdict::valid || !done.judgement.meets_requirements()) {

@@ -73,8 +73,7 @@ void print_run(const ScheduleRuns& runs, bool drawn, bool alone, bool is_brief) 
   if (drawn && !alone) {
     fmt::print("{}, faults {}, {}\n  ", nodes_and_clients(plan), faults(plan), load(plan));
   }
-  if (planned > 1) fmt::print("{}, the last: ", runs_text(runs));
-  fmt::print("seed {}: {}", plan.seed, run_line(done));
+  fmt::print("{}seed {}: {}", last_of_runs(runs), plan.seed, run_line(done));
   fmt::print("{}\n", alone ? "" : fmt::format(": {}", to_string(judgement.report.verdict)));
   if (!runs.is_whole()) {
     fmt::print("\n{}\n", verdict_line(Verdict::unknown, "interrupted after " + runs_text(runs)));

@@ -180,12 +180,15 @@ Task<> ClientTrial::try_probes(const std::string& object, std::int64_t key) {
     const Op done = co_await insist(probe.op, is_final);
     const std::string name = fmt::format("{} {}", object, probe.name);
     if (findings_.back().name == name) findings_.pop_back();
-    const bool is_explained = *probe.because != '\0' && !probe.is_met_by(done);
+    const bool has_reason = *probe.because != '\0';
+    const bool is_explained = has_reason && !probe.is_met_by(done);
     // Such a cas gives no wrong answer, but a test cannot tell it from an outage.
     const bool is_vague = probe.type == OpType::fail && !has_succeeded(done);
     const std::string but = is_vague ? "it should fail with the error mismatch" : probe.because;
+    const std::string remark =
+        is_explained ? ", but " + but : fmt::format(", as expected, since {}", probe.because);
     findings_.push_back({name, probe.is_met_by(done),
-                         text_of_outcome(done) + (is_explained ? ", but " + but : ""),
+                         text_of_outcome(done) + (has_reason ? remark : ""),
                          is_explained ? probe.remedy : kRemedyOfOperation, !is_vague});
   }
 }
@@ -247,7 +250,10 @@ Task<> ClientTrial::try_timeout() {
   const Op done = co_await call(write);
   for (NodeId node = 0; node < plan_.nodes; ++node) processes->resume(node);
   local::Finding finding{
-      "time-out", true, "a write to paused nodes ends as " + text_of_outcome(done),
+      "time-out", true,
+      done.type == OpType::info
+          ? fmt::format("a write to paused nodes has an unknown outcome ({})", done.error.name())
+          : "a write to paused nodes ends as " + text_of_outcome(done),
       "a write that may have reached a node must end as info, never as fail", true};
   if (done.type == OpType::fail) {
     const Accepts has_effect = [&write](const Op& one) {

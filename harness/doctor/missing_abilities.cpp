@@ -40,43 +40,46 @@ std::vector<MissingAbility> missing_abilities(const std::string& name) {
     const std::size_t more =
         std::erase_if(catalogue, [field](const auto& one) { return one.lacking_field == field; });
     missing.push_back(
-        {field, (more == 0 ? "" : "up to " + counted(more, "more scenario") + "; ") + reaches});
+        {field, reaches + (more == 0 ? "" : " (up to " + counted(more, "more scenario") + ")")});
   };
   const auto has_term = [](const folder::Role& role) { return !role.leader.number.empty(); };
   const auto is_program = [](const auto& client) { return !client.program.empty(); };
   const bool has_leader = asks_for(*file, &folder::Role::leader);
   if (target.nodes != 1) {
     unless(has_leader || file->protocol, "leader",
-           "if it has one, bugs in elections and failovers");
+           "how to ask who leads, if any node does: bugs in elections and failovers");
     unless(!has_leader || std::ranges::any_of(file->roles, has_term), "leader.term",
-           "a node that forgets its term");
+           "how to ask for a node's term: a node that forgets it");
     unless(file->protocol.has_value(), "protocol",
-           "if it is Raft or Paxos, broken rules that no client sees");
+           "raft or paxos: broken rules that no client sees");
     unless(asks_for(*file, &folder::Role::contents), "contents",
-           "replicas that differ, or never catch up");
-    unless(file->members.has_value(), "members", "bugs in adding and removing nodes");
+           "how to read a node's own copy: replicas that differ, or never catch up");
+    unless(file->members.has_value(), "members",
+           "how to add and remove nodes: bugs in such changes");
     unless(target.min_nodes > 0 || file->roles.size() > 1 || target.has_images, "min_nodes",
-           "bugs that a majority masks, such as an answer before the sync");
+           "1, if one node works alone: bugs that its peers would repair");
     unless(target.survival.promises(kMinorityDown) || file->roles.size() > 1, "minority-down",
            target.survival.excludes(kMinorityDown)
-               ? "in \"survives\", most scenarios; they are skipped without it"
-               : "in \"survives\", it makes an outage invalid if a majority is up");
+               ? "in the list \"survives\": most scenarios are skipped without it"
+               : "in the list \"survives\": outages while a majority is up");
   }
-  unless(!target.snapshot.line.empty(), "snapshot", "bugs in catching up from a snapshot");
+  unless(!target.snapshot.line.empty(), "snapshot",
+         "what a node logs when it takes a snapshot: bugs in catching up");
   unless(std::ranges::any_of(target.settings, &Setting::drawn), "settings",
-         "bugs in snapshots and compaction, if one with \"drawn\": true makes those frequent");
-  unless(!file->faults.empty(), "faults", "bugs in what an operator does");
+         "options that tests may vary, such as small limits: bugs in rarely run code");
+  unless(!file->faults.empty(), "faults",
+         "an operator's commands, such as a compaction: bugs in those");
   const bool states_survival =
       !target.survival.promised.empty() || !target.survival.excluded.empty();
   unless(states_survival, "survives",
-         "bugs after shutdowns, with wrong clocks, or in repairing damaged files");
+         "further faults that it must survive, such as shutdowns or wrong clocks");
   unless(!target.survival.promises(kKillNemesis) || !target.survival.excludes(kAvoidedLoss),
          "survives", "missing syncs, if it also lists \"power-failures\"");
   unless(file->keeps_clients || std::ranges::none_of(file->clients, is_program), "keep_clients",
-         "more runs, since a client is not started again after each time-out");
+         "true, if a client can go on after a time-out: faster runs");
   unless(!file->programs.empty() || !file->releases.empty() || !file->versions.empty() ||
              target.has_images,
-         "releases", "bugs in upgrades, and in other releases than the installed one");
+         "releases", "how to install other releases: bugs in upgrades");
   return missing;
 }
 

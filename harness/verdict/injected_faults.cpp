@@ -74,10 +74,14 @@ std::optional<Report> check_injected_faults(const CheckedRun& run) {
   return conclude("faults", {}, {{DoubtKind::too_little_tested, reason}});
 }
 
+std::string fault_count_text(std::string_view kind, const std::string& count) {
+  return kind == kPointNemesis ? count + " at a system call" : fmt::format("{} {}", kind, count);
+}
+
 std::string injected_faults_text(const Report& report) {
   std::string text;
   for (const auto& [kind, count] : report.facts) {
-    text += fmt::format("{}{} {}", text.empty() ? "" : ", ", kind, count.to_string());
+    text += (text.empty() ? "" : ", ") + fault_count_text(kind, count.to_string());
   }
   return text;
 }

@@ -64,7 +64,7 @@ class Adapters(ScratchTarget):
         self.describe_store(client={"http": stays})
         self.assertEqual(self.failed_steps(0), ["other nodes", "leader"])
         said = self.run_program("doctor --target kv --env virtual").stdout
-        self.assertRegex(said, r"\n  leader +up to \d+ more scenarios")
+        self.assertRegex(said, r"\n  leader +how to .* \(up to \d+ more scenarios")
 
     def test_doctor_sees_nodes_that_have_not_formed_a_cluster(self):
         self.describe_store("alone")

@@ -66,7 +66,7 @@ TEST(CampaignCommand, ValidRunsLeaveTheJournalAlone) {
   const Program program;
   const Ended ended = program.run("campaign --dir c --seeds 1-6 --jobs 2 --junit c.xml" + kSmall);
   EXPECT_EQ(ended.code, 0) << ended.out << ended.err;
-  EXPECT_THAT(ended.out, testing::StartsWith("campaign: 1 combination x 6 seeds, 2 at a time\n"));
+  EXPECT_THAT(ended.out, testing::StartsWith("campaign with 6 seeds, 2 at a time\n"));
   EXPECT_THAT(ended.out, HasSubstr("\nVALID: all 6 runs\n"));
   EXPECT_EQ(journal(program.path("c")).size(), 6U);
   EXPECT_FALSE(fs::exists(program.path("c/runs")));
@@ -103,7 +103,7 @@ TEST(CampaignCommand, StopsAtTheSameFirstFailureWithAnyNumberOfJobs) {
     const Ended ended = program.run("campaign --dir c" + jobs + " --jobs " + jobs + kFailing);
     EXPECT_EQ(ended.code, 1) << ended.out << ended.err;
     EXPECT_THAT(ended.out, HasSubstr("\nINVALID: "));
-    EXPECT_THAT(ended.out, HasSubstr("did not take place\n"));
+    EXPECT_THAT(ended.out, HasSubstr("more were planned\n"));
     const std::set<int> failed = failing_seeds(journal(program.path("c" + jobs)));
     ASSERT_FALSE(failed.empty());
     first.insert(*failed.begin());

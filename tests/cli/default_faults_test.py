@@ -119,9 +119,9 @@ class Variety(Series):
     def test_doctor_names_what_the_folder_lacks(self):
         self.describe(nodes=3, survives=["kills"])
         said = self.run_program("doctor --target ./kv --env virtual").stdout
-        self.assertRegex(said, "contents +replicas that differ")
-        self.assertRegex(said, r"survives +(up to \d+ more scenarios?; )?missing syncs")
-        self.assertRegex(said, "releases +bugs in upgrades")
+        self.assertRegex(said, "contents +how to .*replicas that differ")
+        self.assertRegex(said, r"survives +missing syncs")
+        self.assertRegex(said, "releases +how to .*bugs in upgrades")
         self.describe(nodes=3, survives=["kills", "power-failures"], releases=["conda:kv@RELEASE"])
         said = self.run_program("doctor --target ./kv --env virtual").stdout
         self.assertNotRegex(said, "\n  (survives|releases) ")

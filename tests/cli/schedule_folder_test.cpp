@@ -65,8 +65,8 @@ TEST_F(ScheduleFolderTest, ATestOfSeveralRunsHasOneResult) {
                 "\n");
   const Ended ended = program.run("test --schedules tests --junit out.xml");
   EXPECT_EQ(ended.code, 1) << ended.out << ended.err;
-  EXPECT_THAT(ended.out, HasSubstr("\ntests/random.jsonl: all 3 runs, the last: "));
-  EXPECT_THAT(ended.out, testing::ContainsRegex("\ntests/stale.jsonl: [0-9]+ of 50 runs, "));
+  EXPECT_THAT(ended.out, HasSubstr("\ntests/random.jsonl: run 3 of 3: "));
+  EXPECT_THAT(ended.out, testing::ContainsRegex("\ntests/stale.jsonl: run [0-9]+ of 50: "));
   const std::string junit = slurp(program.path("out.xml"));
   const std::string suite = "<testsuite name=\"tests/random.jsonl\"";
   EXPECT_THAT(junit, AllOf(HasSubstr(suite), HasSubstr("all 3 runs")));

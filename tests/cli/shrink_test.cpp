@@ -115,7 +115,7 @@ TEST_F(ShrinkTest, TheRegressionTestFailsWithOtherSeedsAndIsValidWithoutTheBug) 
     program.write("sound.jsonl", replaced(text, "[\"" + std::string(bug) + "\"]", "[]"));
     const Ended sound = program.run("test --schedule sound.jsonl");
     EXPECT_EQ(sound.code, 0) << sound.out;
-    EXPECT_THAT(sound.out, ContainsRegex("all [0-9]+ runs, the last: seed "));
+    EXPECT_THAT(sound.out, ContainsRegex("run [0-9]+ of [0-9]+: seed "));
   }
 }
 

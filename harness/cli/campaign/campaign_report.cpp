@@ -105,6 +105,10 @@ CampaignProgress::CampaignProgress(std::size_t planned, std::size_t done_before,
 
 void CampaignProgress::see(const RunRecord& record) {
   ++done_;
+  count_failure(record);
+}
+
+void CampaignProgress::count_failure(const RunRecord& record) {
   if (record.is_new_failure()) ++invalid_;
   if (record.verdict == Verdict::unknown) ++unknown_;
 }
@@ -130,13 +134,16 @@ void print_heading(const Campaign& campaign, const RunnerOptions& runner,
                    std::size_t done_before) {
   const bool is_counted = !campaign.timed && campaign.sweep_hash.empty();
   const std::size_t planned = is_counted ? campaign.runs().size() : 0;
-  fmt::print("{}: {}", campaign.name(),
-             campaign.is_only_sweep ? campaign.cells.front().name
-                                    : counted(campaign.cells.size(), "combination"));
+  fmt::print("{}", campaign.name());
+  if (campaign.is_only_sweep) {
+    fmt::print(": {}", campaign.cells.front().name);
+  } else if (campaign.cells.size() > 1) {
+    fmt::print(": {} combinations of options", campaign.cells.size());
+  }
   if (time) fmt::print(" for {} s", seconds_text(*time));
   if (cpu) fmt::print(" {} {} s of CPU", time ? "or" : "for", seconds_text(*cpu));
   if (!campaign.timed && !campaign.is_only_sweep)
-    fmt::print(" x {}", counted(campaign.seeds.size(), "seed"));
+    fmt::print(" with {}", counted(campaign.seeds.size(), "seed"));
   if (campaign.shard.count > 1) {
     fmt::print(", shard {}{}", to_string(campaign.shard),
                !is_counted ? "" : ": " + counted(planned, "run"));
@@ -159,9 +166,20 @@ void print_heading(const Campaign& campaign, const RunnerOptions& runner,
              !is_counted ? " runs" : fmt::format(" of {} runs", planned));
 }
 
-void print_failure(const Campaign& campaign, const RunRecord& record) {
+// The story of a failure tells its fault in words.
+std::string brief_name_of(const RunRecord& record) {
+  if (!record.swept || record.swept->number == 0 || record.last_strikes.empty())
+    return record.name();
+  return printable(fmt::format("case {} ({}{} with one more fault)", record.swept->number,
+                               record.swept->is_gentle ? "the gentler " : "",
+                               record.swept->scenario));
+}
+
+void print_failure(const Campaign& campaign, const RunRecord& record, bool is_verbose) {
   const std::string reason = failure_text(record);
-  fmt::print("{}, {}: {}\n", record.name(), campaign.cells[record.cell].name,
+  const bool is_exact = is_verbose || campaign.is_only_sweep;
+  fmt::print("{}{}: {}\n", is_exact ? record.name() : brief_name_of(record),
+             is_exact || campaign.cells.size() > 1 ? ", " + campaign.cells[record.cell].name : "",
              record.verdict == Verdict::valid          ? "REQUIREMENT NOT MET: " + reason
              : record.passes() && !record.is_ignored() ? "known failure: " + reason
                                                        : verdict_line(record.verdict, reason));
@@ -279,7 +297,7 @@ bool FailurePrinter::is_wanted(const RunRecord& record) {
 
 void FailurePrinter::print(const Campaign& campaign, const std::vector<RunRecord>& records) {
   for (const RunRecord& record : records) {
-    if (is_wanted(record)) print_failure(campaign, record);
+    if (is_wanted(record)) print_failure(campaign, record, prints_all_);
   }
 }
 

@@ -29,6 +29,7 @@ class CampaignProgress {
   // The line then begins with that text, in the place of the number of runs.
   void show_sweep(std::function<std::string()> text) { sweep_ = std::move(text); }
   void see(const RunRecord& record);
+  void count_failure(const RunRecord& record);  // It may be a run from before a resumption.
   // The search has been installing its target for so many seconds, which are added to its time.
   void tick(double installing) {
     installing_ = installing;
@@ -54,7 +55,9 @@ class CampaignProgress {
 
 // A run as a person reads it: what it was, why it failed, where it is kept, how to repeat it.
 // `record.kept` is a path that leads there from here.
-void print_failure(const Campaign& campaign, const RunRecord& record);
+void print_failure(const Campaign& campaign, const RunRecord& record, bool is_verbose);
+// Returns the name of a run, without the exact system call of a case.
+std::string brief_name_of(const RunRecord& record);
 
 // Chooses the runs to print among those that are not valid, or did not meet a requirement. A
 // failure that comes again only adds to a count, unless all are to be printed.

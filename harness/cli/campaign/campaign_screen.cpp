@@ -61,7 +61,7 @@ void print_first_short_test(const CampaignSummary& summary) {
   const auto first = std::ranges::find_if(summary.causes, &FailureCause::short_test);
   if (first == summary.causes.end()) return;
   const ShortTest& test = *first->short_test();
-  fmt::print("\nThe short test of {}, which failed in {}:\n", printable(first->first.name()),
+  fmt::print("\nThe short test of {}, which failed in {}:\n", brief_name_of(first->first),
              test.rate.text());
   std::istringstream lines(steps_and_story(test));
   for (std::string line; std::getline(lines, line);) fmt::print("{}\n", printable(line));

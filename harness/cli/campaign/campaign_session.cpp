@@ -165,6 +165,7 @@ class CampaignSession {
     std::optional<double> time;
     if (time_) time = to_seconds(*time_);
     CampaignProgress progress(planned, before, time);
+    for (const RunRecord& record : runs.records()) progress.count_failure(record);
     if (!setup_.swept.empty())
       progress.show_sweep(
           [&] { return sweep_progress(campaign, runs.records(), runner_options_.jobs); });
@@ -266,7 +267,7 @@ class CampaignSession {
       print_json(campaign, here);
     } else if (failures_.is_wanted(record)) {
       progress.clear();
-      print_failure(campaign, here);
+      print_failure(campaign, here, options_.verbose);
     }
     flush_output();
   }
@@ -310,7 +311,8 @@ class CampaignSession {
         fmt::print("           no node stated an assertion that could guide it\n");
     }
     if (no_page.empty()) fmt::print("  report   {}\n", page().string());
-    fmt::print("  journal  {}\n", (setup_.directory / kCampaignFile).string());
+    if (options_.verbose)
+      fmt::print("  journal  {}\n", (setup_.directory / kCampaignFile).string());
     print_unshrunk(summary);
     offer_debugger(summary);
     files.print_places();

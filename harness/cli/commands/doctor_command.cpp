@@ -183,7 +183,7 @@ std::string take_mapping(std::vector<Finding>& steps) {
 void print_missing_abilities(const std::string& target) {
   const std::vector<doctor::MissingAbility> missing = doctor::missing_abilities(target);
   if (missing.empty()) return;
-  fmt::print("\nWith these fields in target.json, a search would gain\n");
+  fmt::print("\nTests would find more if target.json also had these fields:\n");
   for (const auto& [field, reaches] : missing) fmt::print("  {:<13} {}\n", field, reaches);
   fmt::print("docs/reference/target-json.md describes them.\n");
 }

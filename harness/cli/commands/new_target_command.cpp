@@ -99,8 +99,8 @@ void print_what_is_next(const TargetEntry& pattern, const std::string& name) {
   std::ranges::sort(files);
   for (const std::string& file : files) fmt::print("  {}\n", (fs::path(name) / file).string());
   const std::string word = shell_word(target_name(name + "/"));
-  fmt::print("\nTest it:                    {}\n", own_command("test all --target " + word));
-  fmt::print("Put your system in, and try each command once:\n                            {}\n",
+  fmt::print("\nTest it:\n  {}\n", own_command("test all --target " + word));
+  fmt::print("After you have edited these files, check that the nodes start and answer:\n  {}\n",
              own_command("doctor --target " + word));
 }
 

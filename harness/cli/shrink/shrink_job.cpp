@@ -7,6 +7,7 @@
 #include <memory>
 #include <utility>
 
+#include "harness/cli/judgement_output.hpp"
 #include "harness/cli/shrink/shrink_files.hpp"
 #include "harness/cli/shrink/shrink_time.hpp"
 #include "harness/core/errors.hpp"
@@ -210,10 +211,11 @@ class ShrinkJob {
   std::optional<ShrinkResult> try_schedules(const FailedRun& failed) {
     Runner runner(runner_options(time_.end_of_search()));
     const auto oracle = oracle_for(failed, runner);
-    say(fmt::format("shrinking {}: {}; a smaller test counts if {} still finds {}; {}",
-                    steps_ ? "a run of that test" : end_.recorded,
-                    extent_text(extent_of(failed.as_test())), failed.failure.name.check,
-                    failure_text(failed.failure.name), oracle->rule()));
+    const std::string rule =
+        fmt::format("; a smaller test counts if {} still finds {}; {}", failed.failure.name.check,
+                    failure_text(failed.failure.name), oracle->rule());
+    say(fmt::format("shrinking {}: {}{}", steps_ ? "a run of those steps" : end_.recorded,
+                    extent_text(extent_of(failed.as_test())), is_verbose() ? rule : ""));
     oracle->time_is_up = [&] {
       return runner.is_stopped() || time_.spent() > time_.for_search(oracle->longest_run());
     };
@@ -221,9 +223,10 @@ class ShrinkJob {
     std::optional<Shrunk> shrunk =
         search_smallest(failed, *oracle, [&](std::string_view what, const Extent& best) {
           line.show([&] {
-            return fmt::format("shrinking: {:.0f} s, {}; {} left; now: {}", line.seconds(),
+            return fmt::format("shrinking: {:.0f} s, {}; {} left{}", line.seconds(),
                                counted(static_cast<std::size_t>(oracle->runs()), "run"),
-                               extent_text(best), what);
+                               extent_text(best),
+                               is_verbose() ? fmt::format("; now: {}", what) : "");
           });
         });
     line.clear();
@@ -232,7 +235,7 @@ class ShrinkJob {
     end_.seconds = to_seconds(time_.spent());
     end_.runs += oracle->runs();
     if (!shrunk) return std::nullopt;
-    const std::string shared = runner.checkpoints().summary();
+    const std::string shared = is_verbose() ? runner.checkpoints().summary() : "";
     say(fmt::format("{} in {:.1f} s{}", counted(static_cast<std::size_t>(oracle->runs()), "run"),
                     line.seconds(), shared.empty() ? "" : "; " + shared));
     return ShrinkResult{std::move(*shrunk), oracle->runs_to_fail()};

@@ -55,9 +55,9 @@ Json to_json(const ShrinkEnd::Other& other) {
 
 std::string_view text_of_ending(const Schedule& schedule) {
   if (schedule.ending == Schedule::Ending::at_once) {
-    return "  and then the run ends at once: the failure needs no heal and no final reads\n";
+    return "  The failure shows without healing the faults, and without final reads\n";
   }
-  return schedule.last ? "" : "  and the workload's final reads, after every fault is healed\n";
+  return schedule.last ? "" : "  In the end, all faults are healed, and final reads follow\n";
 }
 
 }  // namespace
@@ -95,8 +95,8 @@ void print_schedule(const ShrinkEnd& end, const Shrunk& shrunk, const StoredRun&
   fmt::print("\n{}\n",
              shrunk.minimal
                  ? "Minimal: without any one of these operations or faults the run no longer fails"
-                 : "Stopped early: it may be possible to shrink it further");
-  fmt::print("  schedule {}\n", end.schedule);
+                 : "Stopped early: a longer --for may shrink it further");
+  if (is_verbose()) fmt::print("  schedule {}\n", end.schedule);
   fmt::print("  repeat   {}\n", end.command);
 }
 
@@ -119,8 +119,8 @@ void print_rest(const ShrinkEnd& end) {
   if (end.test.failed == 0) {
     fmt::print("           this test repeats only that run: {}\n", end.why_exact);
   } else {
-    fmt::print("           up to {} runs; the test failed with {} of {} other seeds\n",
-               end.test.runs, end.test.failed, end.test.tried);
+    fmt::print("           it failed with {} of {} seeds, so it tries up to {}\n", end.test.failed,
+               end.test.tried, counted(static_cast<std::size_t>(end.test.runs), "seed"));
   }
   if (end.test.rate.runs_to_rule_out())
     fmt::print("  then     fix the bug, and ask whether it is gone: {}\n", own_command(end.replay));

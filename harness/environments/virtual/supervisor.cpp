@@ -379,7 +379,7 @@ std::string Supervisor::name_of(const Process& process) {
   if (name.empty()) name = "a process";   // It has ended.
   const NodeId node = process.host->node;
   return fmt::format("{} on {}", printable(name),
-                     node == kClients ? "the clients' host" : node_name(node));
+                     node == kClients ? "the client machine" : node_name(node));
 }
 
 void Supervisor::refuse(const Thread& thread, std::string what) {

@@ -87,7 +87,7 @@ class Moment {
     const {states, cut} = this.stateAt(t);
     byId('moment-view').replaceChildren(...this.picture(states, cut), this.table(states),
       element('div', {id: 'moment-lists'}, ...this.list('Links that are cut', this.links(cut)),
-        ...this.list('Faults in force', this.faults(t)),
+        ...this.list('Faults and changes not yet undone', this.faults(t)),
         ...this.list('Open operations', this.openOperations(t)),
         ...this.list('Some messages on their way', this.messages(t))));
     const command = debugCommand(this.run, t, here.at(-1)?.number);

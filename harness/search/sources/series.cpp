@@ -154,4 +154,8 @@ std::string runs_text(const ScheduleRuns& runs) {
   return fmt::format("{} of {} runs", runs.done, runs.planned);
 }
 
+std::string last_of_runs(const ScheduleRuns& runs) {
+  return runs.planned == 1 ? "" : fmt::format("run {} of {}: ", runs.done, runs.planned);
+}
+
 }  // namespace faultline

@@ -30,6 +30,8 @@ struct ScheduleRuns {
 
 // "3 of 60 runs", "all 60 runs"; empty if there is only one to do.
 std::string runs_text(const ScheduleRuns& runs);
+// Returns "run 2 of 9: " to put before a line on the last run, or nothing if only one was planned.
+std::string last_of_runs(const ScheduleRuns& runs);
 
 struct SeriesOfTests {
   std::size_t count = 1;

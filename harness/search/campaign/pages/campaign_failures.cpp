@@ -2,11 +2,15 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "harness/core/tools/counted.hpp"
 #include "harness/core/tools/own_command.hpp"
 #include "harness/report/failure_story.hpp"
 #include "harness/report/results.hpp"
+#include "harness/scenario/scenario_reader.hpp"
 #include "harness/search/campaign/pages/sweep_report.hpp"
+#include "harness/verdict/injected_faults.hpp"
 
 namespace faultline {
 
@@ -24,7 +28,8 @@ std::string failure_text(const RunRecord& record) {
 std::string faults_text(const RunCounts& counts) {
   std::string text;
   for (const auto& [kind, times] : counts.faults) {
-    if (times > 0) text += fmt::format("{}{} {}", text.empty() ? "" : ", ", kind, times);
+    if (times > 0)
+      text += (text.empty() ? "" : ", ") + fault_count_text(kind, std::to_string(times));
   }
   return text;
 }
@@ -35,7 +40,10 @@ std::string command_of(const ShortTest& test) {
 
 std::string steps_and_story(const ShortTest& test) {
   const std::size_t begin = ("\n" + test.steps).find("\nsteps:\n");
-  const std::string steps = begin == std::string::npos ? "" : test.steps.substr(begin) + "\n";
+  std::string steps = begin == std::string::npos ? "" : test.steps.substr(begin) + "\n";
+  const auto read = scenario::read_scenario(steps);
+  if (read && std::ranges::count(read->steps, scenario::Verb::trap, &scenario::Step::verb) > 0)
+    steps += "A trap injects its fault when the node makes that call. Its own steps follow.\n\n";
   return steps + stored_story(test.run);
 }
 
@@ -60,7 +68,7 @@ std::string reason_of(const CampaignSummary& summary) {
     reason =
         fmt::format("{} of {} did not take place", total.missing, counted(total.planned(), "run"));
   } else if (total.missing > 0) {
-    reason += fmt::format("; {} more did not take place", total.missing);
+    reason += fmt::format("; {} more were planned", total.missing);
   }
   if (total.unplayed > 0) reason += fmt::format("; {} more could not be played", total.unplayed);
   return summary.swept ? reason + "; " + sweep_conclusion(*summary.swept) : reason;

@@ -24,7 +24,7 @@ std::string steps_and_story(const ShortTest& test);
 
 // "3 of 1000 runs"
 std::string reason_of(const CampaignSummary& summary);
-// "INVALID: 3 of 1000 runs, 12 of them did not take place"
+// "INVALID: 3 of 1000 runs; 12 more were planned"
 std::string conclusion(const CampaignSummary& summary);
 
 }  // namespace faultline

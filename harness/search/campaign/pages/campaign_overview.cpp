@@ -68,8 +68,9 @@ void add_gaps_of_sweep(const sweep::Coverage& swept, CampaignOverview::Facts& un
   if (const std::size_t left = swept.scenarios.all - swept.scenarios.done; left > 0)
     untested.emplace_back("left", counted(left, "scenario") + " that had no turn yet");
   if (swept.knows_cases && swept.cases.done < swept.cases.all) {
-    untested.emplace_back("left", fmt::format("{} more with a fault at one system call or message",
-                                              counted(swept.cases.all - swept.cases.done, "run")));
+    untested.emplace_back("left",
+                          fmt::format("{} with a fault at one system call or message",
+                                      counted(swept.cases.all - swept.cases.done, "more run")));
   }
 }
 

@@ -85,7 +85,7 @@ TEST_F(VirtualRunTest, WhoHasMuchToDoIsNotInterrupted) {
   const auto end = run("compute " + std::to_string(millions));
   ASSERT_TRUE(end) << end.error().message;
   EXPECT_EQ(end->forced, 0U);
-  EXPECT_THAT(end->busy, ElementsAre(testing::Key("faultline on the clients' host")));
+  EXPECT_THAT(end->busy, ElementsAre(testing::Key("faultline on the client machine")));
 }
 
 TEST(Slowness, ALongRunThatWasSlowerThanRealTimeNamesTheBusiestPrograms) {
