@@ -16,9 +16,7 @@ performance = { raft_multiplier = 1 }
 autopilot = { cleanup_dead_servers = false }
 
 # The log is short, so that a server that has missed a few seconds needs a snapshot.
-raft_snapshot_interval = "5s"
-raft_snapshot_threshold = 100
-raft_trailing_logs = 50
+{set:limits}
 
 # The workload api changes ACLs and the service mesh.
 acl = { enabled = {set:features}, default_policy = "allow", down_policy = "allow", tokens = { master = "faultline" } }
