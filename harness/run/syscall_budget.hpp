@@ -7,6 +7,7 @@
 #include <cstdint>
 
 #include "harness/core/environment.hpp"
+#include "harness/core/faults/functions.hpp"
 #include "harness/core/syscall_power.hpp"
 #include "harness/plan/plan.hpp"
 
@@ -34,8 +35,12 @@ class SyscallBudget {
   bool is_spent_by_faults(int percent = 100) const {
     return has_made(std::max<std::int64_t>(plan_.syscall_limit, before_) * percent / 100);
   }
-  // Returns whether the faults have cost so much that even one under way is broken off.
-  bool is_overspent() const { return is_spent_by_faults(200); }
+  // A single fault may cost more than all others, as when the nodes flood each other, so even one
+  // under way is broken off. A run that only holds threads has no first fault to wait for.
+  bool must_break_off(bool has_had_fault) const {
+    const bool only_holds = plan_.nemeses.size() == 1 && plan_.nemeses.front() == kHoldNemesis;
+    return (has_had_fault || only_holds) && is_spent_by_faults(200);
+  }
 
  private:
   bool has_made(std::int64_t calls) const {

@@ -147,11 +147,8 @@ class ScriptedRun final : public Director {
            (is_cut_ || (faults_ > 0 && steps[position].verb == Verb::name));
   }
 
-  // A single step may cost more than all others, as when the nodes flood each other.
   bool must_end_at_once() {
-    const bool is_disturbed =
-        faults_ > 0 || std::ranges::contains(setup_.plan.nemeses, kHoldNemesis);
-    return !has_sequel_ && budget_ && budget_->is_overspent() && is_disturbed && may_cut() &&
+    return !has_sequel_ && budget_ && budget_->must_break_off(faults_ > 0) && may_cut() &&
            !has_twin(scenario());
   }
 

@@ -78,11 +78,9 @@ class RandomRun final : public Director {
 
   bool has(Symbol f) const { return std::ranges::count(functions_, f) > 0; }
   bool is_healed() const { return parts_.nemesis->healing().empty(); }
-  // Heals are counted, too. A single fault may cost more than all others, as when the nodes flood
-  // each other.
+  // Heals are counted, too.
   bool is_spent() const {
-    const bool is_disturbed = disturbed_ > 0 || (has(kStartHolds) && plan_.nemeses.size() == 1);
-    if (is_disturbed && budget_.is_overspent()) return true;
+    if (budget_.must_break_off(disturbed_ > 0)) return true;
     return budget_.is_spent_by_faults() && faults_ / 2 >= SyscallBudget::kMinFaults;
   }
 

@@ -35,6 +35,14 @@ constexpr std::array<BasicTest, 4> kBasicTests{{
     {"enospc eio", "create write sync rename", false},
 }};
 
+struct LackingTest {
+  int surveys = 0;       // So many have reached the class.
+  std::size_t test = 0;  // its position in kBasicTests
+  std::string name;      // of the class
+
+  auto operator<=>(const LackingTest&) const = default;
+};
+
 // A crash is followed by a plain restart, since an election may repair the damage.
 bool belongs_to(const BasicTest& test, const Case& one) {
   const Treatment& treatment = *one.treatment;
@@ -76,12 +84,12 @@ std::vector<Case> Opening::basic_tests(const Survey& survey, const Candidates& c
   constexpr std::size_t kMaxCases = 8;
   const std::set<std::string> of_state = classes_of_state({&survey, 1});
   for (const std::string& name : of_state) ++surveys_of_class_[name];
-  std::map<std::tuple<int, std::size_t, std::string>, std::vector<Case>> lacking;
+  const Tested now = survey.plan.nodes > 1 ? Tested::with_peers : Tested::alone;
+  std::map<LackingTest, std::vector<Case>> lacking;
   for (const auto& [one, name] : candidates) {
     for (std::size_t test = 0; test < kBasicTests.size() && of_state.contains(name); ++test) {
-      const bool wants_peers = kBasicTests.at(test).needs_peers && survey.plan.nodes > 1;
-      const int nodes = nodes_of_test_[{test, name}];
-      if (nodes <= (wants_peers ? 1 : 0) && belongs_to(kBasicTests.at(test), one))
+      const Tested enough = kBasicTests.at(test).needs_peers ? now : Tested::alone;
+      if (tested_[{test, name}] < enough && belongs_to(kBasicTests.at(test), one))
         lacking[{surveys_of_class_[name], test, name}].push_back(one);
     }
   }
@@ -92,7 +100,7 @@ std::vector<Case> Opening::basic_tests(const Survey& survey, const Candidates& c
       return std::pair(turns[{one.site->step, one.site->role}], of_fault_[one.treatment->fault]);
     });
     ++turns[{best.site->step, best.site->role}];
-    nodes_of_test_[{std::get<1>(key), std::get<2>(key)}] = survey.plan.nodes;
+    tested_[{key.test, key.name}] = now;
     cases.push_back(keep(best));
   }
   return cases;

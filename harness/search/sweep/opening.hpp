@@ -30,19 +30,19 @@ class Opening {
 
  private:
   using Candidates = std::vector<std::pair<Case, std::string>>;  // with their classes
+  enum class Tested : std::uint8_t { never, alone, with_peers };
 
   std::vector<Case> basic_tests(const Survey& survey, const Candidates& candidates);
   Case with_rarest_fault(const Survey& survey, const Candidates& candidates);
   Case keep(const Case& one);
 
-  std::deque<Survey> kept_;  // Each has the one site and the one treatment of a case.
+  std::deque<Survey> kept_;      // Each has the one site and the one treatment of a case.
   std::set<std::string> given_;  // It has the keys of those cases.
   std::map<std::string, int> of_fault_;
   std::map<std::pair<std::string, std::string>, int> of_pair_;  // of a fault and a class
   std::map<std::string, int> surveys_of_class_;  // So many surveys have made this change of state.
-  // The size of the cluster in which a class has had a basic test, or 0.
-  std::map<std::pair<std::size_t, std::string>, int> nodes_of_test_;
-  bool has_other_workload_ = false;  // Some survey was not of the API.
+  std::map<std::pair<std::size_t, std::string>, Tested> tested_;  // by basic test and class
+  bool has_other_workload_ = false;                               // Some survey was not of the API.
 };
 
 }  // namespace faultline::sweep
