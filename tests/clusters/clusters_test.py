@@ -91,7 +91,7 @@ class Slurm(Cluster):
                 self.assertEqual(job.wait(), int(self.is_invalid))
             finally:
                 job.kill()
-        self.assertEqual([(shared / f"shard-{shard}.log").read_text().count("were done before")
+        self.assertEqual([(shared / f"shard-{shard}.log").read_text().count(" done before")
                           for shard in range(SHARDS)], [0, 1, 0, 1])
         self.expect_the_same_search(shared)
 
@@ -126,7 +126,7 @@ class Kubernetes(Cluster):
         say("kubectl", "exec", say("kubectl", "get", "pod", "-l", self.pods_of(3), "-o",
                                    "name").strip(), "--", "sh", "-c", "kill -9 -1", code=None)
         self.assertEqual(self.end(), "Failed" if self.is_invalid else "Complete")
-        self.assertEqual(self.logs().count("were done before"), 2)
+        self.assertEqual(self.logs().count(" done before"), 2)
         self.assertIn("went on from a checkpoint", self.logs())
         self.expect_the_same_search(shared)
         say("kubectl", "scale", "deployment", self.name, "--replicas=1")

@@ -162,8 +162,10 @@ void print_heading(const Campaign& campaign, const RunnerOptions& runner,
         "            a fault at one system call or message\n");
   print_left_out(campaign);
   if (done_before == 0) return;
-  fmt::print("  continued {}{} were done before\n", done_before,
-             !is_counted ? " runs" : fmt::format(" of {} runs", planned));
+  fmt::print(
+      "  continued {} {} done before\n",
+      is_counted ? fmt::format("{} of {} runs", done_before, planned) : counted(done_before, "run"),
+      done_before == 1 ? "was" : "were");
 }
 
 // The story of a failure tells its fault in words.
