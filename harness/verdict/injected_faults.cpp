@@ -74,14 +74,23 @@ std::optional<Report> check_injected_faults(const CheckedRun& run) {
   return conclude("faults", {}, {{DoubtKind::too_little_tested, reason}});
 }
 
-std::string fault_count_text(std::string_view kind, const std::string& count) {
-  return kind == kPointNemesis ? count + " at a system call" : fmt::format("{} {}", kind, count);
+std::string fault_in_words(std::string_view kind) {
+  static const std::map<std::string_view, std::string_view> kWords{
+      {kHoldNemesis, "thread hold"},
+      {kLagNemesis, "follower lag"},
+      {kMembershipNemesis, "membership change"},
+      {kMessageNemesis, "message fault"},
+      {"packet", "packet fault"},
+      {kPointNemesis, "system-call fault"},
+      {"stall", "pause with late messages"}};
+  const auto words = kWords.find(kind);
+  return std::string(words == kWords.end() ? kind : words->second);
 }
 
 std::string injected_faults_text(const Report& report) {
   std::string text;
   for (const auto& [kind, count] : report.facts) {
-    text += (text.empty() ? "" : ", ") + fault_count_text(kind, count.to_string());
+    text += (text.empty() ? "" : ", ") + fault_in_words(kind) + " " + count.to_string();
   }
   return text;
 }

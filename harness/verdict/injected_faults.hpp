@@ -37,7 +37,7 @@ std::optional<Report> check_injected_faults(const CheckedRun& run);
 // Returns "kill 3, partition 0" for the report of a whole run. It is empty if the run was to have
 // no faults.
 std::string injected_faults_text(const Report& report);
-// Returns one part of such a text.
-std::string fault_count_text(std::string_view kind, const std::string& count);
+// Returns the name of a kind of fault, with a few more words if the name alone says too little.
+std::string fault_in_words(std::string_view kind);
 
 }  // namespace faultline

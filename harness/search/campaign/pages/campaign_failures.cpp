@@ -29,7 +29,7 @@ std::string faults_text(const RunCounts& counts) {
   std::string text;
   for (const auto& [kind, times] : counts.faults) {
     if (times > 0)
-      text += (text.empty() ? "" : ", ") + fault_count_text(kind, std::to_string(times));
+      text += fmt::format("{}{} {}", text.empty() ? "" : ", ", fault_in_words(kind), times);
   }
   return text;
 }

@@ -10,6 +10,7 @@
 #include "harness/core/tools/utf8.hpp"
 #include "harness/search/campaign/pages/campaign_failures.hpp"
 #include "harness/search/campaign/pages/sweep_report.hpp"
+#include "harness/verdict/injected_faults.hpp"
 
 namespace faultline {
 namespace {
@@ -134,8 +135,10 @@ CampaignOverview overview_of(const Campaign& campaign, const std::vector<RunReco
                             .next = next_step(campaign, records, summary, code)};
   if (const std::string faults = faults_text(total); !faults.empty())
     overview.tested.emplace_back("faults", printable(faults));
-  if (!summary.untried_faults.empty())
-    overview.untested.emplace_back("faults", "never tried: " + some_of(summary.untried_faults));
+  Names untried;
+  std::ranges::transform(summary.untried_faults, std::back_inserter(untried), fault_in_words);
+  if (!untried.empty())
+    overview.untested.emplace_back("faults", "never tried: " + some_of(untried));
   if (const std::string avoided = avoided_in(records); !avoided.empty())
     overview.untested.emplace_back("avoided", avoided);
   Names reached;
