@@ -34,6 +34,7 @@ faultline_library(faultline_api COLD SOURCES
   draw/pool_values.cpp
   draw/subject.cpp
   draw/unused_arguments.cpp
+  draw/write_turns.cpp
   driver.cpp
   names.cpp
   pages.cpp

@@ -24,7 +24,7 @@ class MixedCalls final : public Generator {
     return fill_in(mix_.draw_at(context.time, context.rng()), self, self, context);
   }
   Gen update(const Gen& self, const Context& /*context*/, const Op& event) const override {
-    if (!event.is_nemesis()) mix_.see(event);
+    mix_.see(event);
     return self;
   }
 
@@ -88,9 +88,7 @@ Result<std::unique_ptr<Workload>> make_api_workload(const std::shared_ptr<const 
   const auto narrower = without_arguments(api, avoided);
   if (!narrower) return narrower.error();
   CallMix mix(*narrower, subset);
-  for (std::size_t i = 0; has_twin && i < api->calls.size(); ++i) {
-    if (!api->calls[i].is_linearizable || api->calls[i].may_wait) mix.avoid(i);
-  }
+  if (has_twin) mix.prepare_for_twin();
   for (const std::string& name : avoided) {
     if (!name.starts_with(kAvoidedCall)) continue;
     const auto call = std::ranges::find_if(api->calls, [&](const Call& one) {

@@ -81,7 +81,8 @@ void fit_clients(const Scenario& scenario, const Pool& pool, bool has_load, Test
   // A walk leaves many operations open, and does not mind if some cannot be sent.
   std::int64_t left_open = 0;
   auto needed = static_cast<int>(plan.is_walk() ? 1 : open_ops_of(scenario.steps, left_open));
-  if (has_twin(scenario)) needed = std::max(needed, static_cast<int>(kMaxReadsOfWrites));
+  // A new leader gets two writes while its reads are still open.
+  if (has_twin(scenario)) needed = std::max(needed, static_cast<int>(kMaxReadsOfWrites) + 2);
   const int groups = std::max(1, (needed + plan.threads_per_key - 1) / plan.threads_per_key);
   plan.concurrency = nodes * plan.threads_per_key * groups;
 }

@@ -3,13 +3,16 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <utility>
 
-#include "harness/api/draw/subject.hpp"
 #include "harness/api/names.hpp"
 #include "harness/core/api_driver.hpp"
+#include "harness/core/nemesis_op.hpp"
 
 namespace faultline::api {
 namespace {
+
+constexpr int kMissesForAll = 6;
 
 // One deletion undoes several other calls, so with equal odds the state would stay nearly empty.
 std::uint32_t usual_weight(const Call& call) {
@@ -37,11 +40,24 @@ CallMix::CallMix(std::shared_ptr<const TestedApi> api, std::optional<Rng> subset
   }
 }
 
+void CallMix::avoid(std::size_t call) {
+  odds_.at(call).is_avoided = true;
+  if (turns_) turns_->leave_out(call);
+}
+
+void CallMix::prepare_for_twin() {
+  turns_.emplace(*api_);
+  for (std::size_t i = 0; i < odds_.size(); ++i) {
+    const Call& call = api_->calls[i];
+    if (!call.is_linearizable || call.may_wait) avoid(i);
+    odds_[i].weight = usual_weight(call);
+  }
+}
+
 // A call that keeps being refused gets rarer. If all calls of the subset do, then they need one
 // that it lacks, such as the call that creates their object. A call that has succeeded more often
 // than the others gets rarer, too, or one without preconditions would make most of the writes.
 const Call& CallMix::choose(bool is_read, Rng& rng) const {
-  constexpr int kMissesForAll = 6;
   constexpr int kMissesForAvoided = 30;
   for (int misses = misses_;; misses += kMissesForAll) {
     std::vector<std::uint32_t> weights;
@@ -80,18 +96,36 @@ Op CallMix::draw(Rng& rng) const {
 }
 
 Op CallMix::draw_at(Time now, Rng& rng) const {
+  if (latest_ && (latest_->time == now || latest_->has_new_leader))
+    return invocation(kApiCall, draw_rival(rng).value());
+  // The usual draws bring in other things, and try the calls that keep being refused.
+  const bool takes_turn = turns_ && misses_ < kMissesForAll && rng.chance(3, 4);
+  const std::optional<CallOp> write = takes_turn ? draw_in_turn(nullptr, rng) : std::nullopt;
+  return write ? invocation(kApiCall, write->value()) : draw(rng);
+}
+
+// With a `rival`, it takes only a call that can be about the same thing.
+std::optional<CallOp> CallMix::draw_in_turn(const Subject* rival, Rng& rng) const {
+  for (const std::size_t position : turns_->next(rng)) {
+    const Call& call = api_->calls[position];
+    CallOp write = *CallOp::of(draw(call, rng));
+    if (rival != nullptr ? rival->aim(*api_, call, write.arguments, rng)
+                         : turns_->aim(position, write.arguments, rng))
+      return write;
+  }
+  return std::nullopt;
+}
+
+CallOp CallMix::draw_rival(Rng& rng) const {
   constexpr int kMaxTries = 4;
-  const auto first =
-      latest_write_ && latest_write_->time == now ? CallOp::of(*latest_write_) : std::nullopt;
-  const Call* const same = first ? api_->find(first->name) : nullptr;
-  if (same == nullptr) return draw(rng);
-  const Subject subject(*same, first->arguments);
   const bool is_same = rng.chance(1, 2);
+  if (turns_ && !is_same) {
+    if (std::optional<CallOp> rival = draw_in_turn(&latest_->subject, rng)) return *rival;
+  }
   for (int tries = 1;; ++tries) {
-    const Call& call = is_same ? *same : choose(false, rng);
+    const Call& call = is_same ? *latest_->call : choose(false, rng);
     CallOp rival = *CallOp::of(draw(call, rng));
-    if (subject.aim(*api_, call, rival.arguments, rng) || tries == kMaxTries)
-      return invocation(kApiCall, rival.value());
+    if (latest_->subject.aim(*api_, call, rival.arguments, rng) || tries == kMaxTries) return rival;
   }
 }
 
@@ -106,13 +140,35 @@ Op CallMix::draw(const Call& call, Rng& rng) const {
   return invocation(call.is_read ? f::kRead : kApiCall, drawn.value());
 }
 
+void CallMix::see_nemesis(const Op& event) {
+  if (!turns_ || event.type == OpType::invoke) return;
+  if (is_fault_or_cure(event)) turns_->see_fault(event);
+  if (event.f != f::kLeader) return;
+  const std::string former = std::exchange(leader_, LeaderMark::of(event.value).node);
+  if (latest_ && !former.empty() && former != leader_) latest_->has_new_leader = true;
+}
+
+void CallMix::see_invocation(const Op& event) {
+  ++invoked_;
+  const CallOp op = CallOp::of(event).value_or(CallOp());
+  drawn_[event.process] = op.arguments;
+  const Call* const call = event.f == kApiCall ? api_->find(op.name) : nullptr;
+  if (call == nullptr) return;
+  latest_ = {call, op.label, event.time, Subject(*call, op.arguments)};
+  if (turns_) turns_->see_invocation(position_of(*call));
+}
+
+// Calls that come later can also be aimed at what the answer names, such as a new id.
+void CallMix::see_subject(const Call& call, const Json& arguments, const CallOp& done) {
+  Subject subject(call, arguments);
+  subject.see_answer(done);
+  if (latest_ && latest_->label == done.label) latest_->subject = subject;
+  if (!is_deletion(call)) turns_->see_existing(std::move(subject));
+}
+
 void CallMix::see(const Op& event) {
-  if (event.type == OpType::invoke) {
-    ++invoked_;
-    if (event.f == kApiCall) latest_write_ = event;
-    drawn_[event.process] = CallOp::of(event).value_or(CallOp()).arguments;
-    return;
-  }
+  if (event.is_nemesis()) return see_nemesis(event);
+  if (event.type == OpType::invoke) return see_invocation(event);
   const auto drawn = drawn_.extract(event.process);
   const std::optional<CallOp> done = CallOp::of(event);
   const Call* const call = done ? api_->find(done->name) : nullptr;
@@ -122,12 +178,15 @@ void CallMix::see(const Op& event) {
   // Many services refuse arguments with an error such as 500, but silence says nothing about them.
   if (!is_silent_status(done->status)) memory_.see_outcome(*call, *done, arguments, is_ok);
   if (is_ok) memory_.add(*call, *done, arguments);
-  Odds& odds = odds_[static_cast<std::size_t>(call - api_->calls.data())];
+  const std::size_t position = position_of(*call);
+  Odds& odds = odds_[position];
   odds.misses = is_ok ? 0 : odds.misses + 1;
   if (is_ok && odds.weight == 0) odds.weight = usual_weight(*call);
   if (call->is_read) return;
+  if (turns_) turns_->see_outcome(position, !is_ok && !is_silent_status(done->status));
   misses_ = is_ok ? 0 : misses_ + 1;
   if (!is_ok) return;
+  if (turns_) see_subject(*call, arguments, *done);
   ++odds.successes;
   ++successes_;
   widen_subset();

@@ -13,15 +13,18 @@ namespace faultline::api {
 
 class Subject {
  public:
+  // With `names`, a call keeps its own data. With `all`, it may get that of the subject, too.
+  enum class Fields : std::uint8_t { all, names };
+
   // The arguments may have references, as in an invocation.
   Subject(const Call& call, const Json& arguments);
 
   // Takes the completion of the call, which may name what the call has created.
   void see_answer(const CallOp& done);
   // Replaces those arguments of another call that name such things, and returns whether there were
-  // any. A field in the body of a write may be data as well as a name, so it is replaced only in
-  // half of the cases.
-  bool aim(const TestedApi& api, const Call& other, Json& arguments, Rng& rng) const;
+  // any.
+  bool aim(const TestedApi& api, const Call& other, Json& arguments, Rng& rng,
+           Fields fields = Fields::all) const;
 
  private:
   void add(const std::string& parent, const std::string& name, const Json& value);

@@ -7,13 +7,11 @@ steps:
     steps:
       - name: {old: leader}
       - packet: {fault: delay 100ms, from: all}
-      - writes: {count: 3, via: old, expect: any}
+      - writes: {count: 1, via: leader}
       - isolate: old
       - await: new-leader
-      - one-of:
-          - read: {via: leader}
-          - read: {via: leader}
-          - writes: {count: 2, via: leader, expect: any}
+      - read: {via: leader, wait: off}
+      - writes: {count: 2, via: leader, expect: any}
       - heal
       - writes: {count: 1, via: leader}
       - compare: twin

@@ -3,7 +3,7 @@ workload: api
 steps:
   - writes: 20
   - name: {a: any}
-  - repeat: 20
+  - repeat: 30
     steps:
       - repeat: 3
         steps:

@@ -2,17 +2,17 @@ about: The leader hears late from its followers, or is lost amid calls; each cal
 workload: api
 needs: [minority-down]
 steps:
-  - writes: 40
-  - repeat: 2
+  - writes: 30
+  - repeat: 6
     steps:
-      - repeat: 8
+      - repeat: 2
         steps:
           - name: {old: leader}
           - one-of:
               - packet: {fault: delay 250ms, from: followers, to: old}
               - steps:
                   - packet: {fault: delay 500ms, from: followers, to: old}
-                  - repeat: {times: 4, steps: [writes: {count: 1, via: old, expect: any}]}
+                  - repeat: {times: 5, steps: [writes: {count: 1, via: old, expect: any}]}
               - packet: {fault: delay 1000ms, from: followers, to: old}
           - writes: {count: 2, via: old, expect: any}
           - heal
@@ -20,11 +20,12 @@ steps:
           - compare: twin
           - read: {via: leader}
       - name: {old: leader}
-      - writes: {count: 2, via: old, wait: off}
-      - await: 0ms..8ms
+      - packet: {fault: delay 100ms, from: followers, to: old}
+      - writes: {count: 2, via: any, wait: off}
+      - await: 0ms..12ms
       - isolate: old
       - await: new-leader
-      - await: 2s
+      - await: 0s..2s
       - heal
       - writes: {count: 1, via: leader}
       - compare: twin

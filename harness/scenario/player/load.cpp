@@ -4,7 +4,9 @@
 #include <numeric>
 
 #include "checkers/stats.hpp"
+#include "harness/core/api_driver.hpp"
 #include "harness/core/nemesis_op.hpp"
+#include "harness/run/own_ops/cluster_waits.hpp"
 #include "harness/scenario/language.hpp"
 
 namespace faultline::scenario {
@@ -13,6 +15,16 @@ namespace {
 Context of_clients(const Context& context) {
   return context.restricted_to(
       ThreadSet::range(context.concurrency() + 1, 0, context.concurrency()));
+}
+
+// The calls of an API depend on the faults and the leader. A wait that has found the leader is
+// shown as a mark, since the controller's own marks reach no generator.
+Op as_seen_by_api(Op done) {
+  if (const std::optional<LeaderMark> leader = leader_seen_by(done)) {
+    done.f = f::kLeader;
+    done.value = leader->value();
+  }
+  return done;
 }
 
 }  // namespace
@@ -99,6 +111,8 @@ void Load::see(const Context& context, const Op& event) {
   constexpr std::size_t kMaxKeys = 8;
   if (event.is_nemesis() && is_fault_or_cure(event.f) && has_fresh_registers_)
     spared_keys_ = recent_keys_;
+  if (event.is_nemesis() && event.type != OpType::invoke && workload_.object() == kApiWorkload)
+    ops_ = update(ops_, context, as_seen_by_api(event));
   if (!open_.contains(event.process)) return;
   ops_ = update(ops_, of_clients(context), event);
   if (event.type == OpType::invoke) return;

@@ -181,10 +181,9 @@ constexpr WalkRule kWalkRules[] = {
     // A new leader may not have applied the last writes yet. Slow links make that time longer.
     {"EPISODES", "<TAKEOVER> <TAKEOVER> <TAKEOVER>", "peers leader away"},
     {"TAKEOVER",
-     "name: {a: leader}; <DELAY> writes: {count: 3, via: a, expect: any}; <AWAY>: a;"
-     "await: {new-leader: , within: <10e>}; <FIRST> heal; <SETTLE>"},
-    {"FIRST", "read: {via: leader};"},
-    {"FIRST", "writes: {count: 2, via: leader, expect: any};"},
+     "name: {a: leader}; <DELAY> writes: {count: 1, within: <10e>}; <AWAY>: a;"
+     "await: {new-leader: , within: <10e>}; read: {via: leader, wait: off};"
+     "writes: {count: 2, via: leader, expect: any}; heal; <SETTLE>"},
     {"DELAY", "packet: {fault: delay <0.1e>, from: all};", "packet"},
     {"RACE", "writes: {<count: 2..3, via: a|count: 1, via: all>, expect: any}"},
     {"MISSED", "writes: {count: 8, via: leader, within: <10e>};"},

@@ -36,7 +36,7 @@ constexpr std::array<BasicTest, 4> kBasicTests{{
 }};
 
 struct LackingTest {
-  int surveys = 0;       // So many have reached the class.
+  int surveys = 0;       // the number of surveys that have reached the class
   std::size_t test = 0;  // its position in kBasicTests
   std::string name;      // of the class
 

@@ -154,6 +154,19 @@ TEST(SweptScenarios, OfASingleNodeTakeTurnsWithThoseOfTheClusterBeforeAnySetting
   EXPECT_THAT(sizes, testing::MatchesRegex("31+3+1.*3.*"));
 }
 
+TEST(SweptScenarios, WithATwinGetTwiceTheShare) {
+  const auto plan = [](const char* name, const char* across) {
+    return TestPlan{
+        .scenario_name = name,
+        .scenario = fmt::format("workload: api\nsteps: [writes: 5, compare: {}]", across)};
+  };
+  const std::vector<TestPlan> plain(3, plan("p", "nodes"));
+  const std::vector<TestPlan> twins(4, plan("t", "twin"));
+  std::string order;
+  for (const TestPlan& one : in_equal_shares({plain, twins})) order += one.scenario_name;
+  EXPECT_EQ(order, "ptttptp");
+}
+
 TEST(SweptScenarios, BeginWithOneThatKillsAllNodes) {
   EXPECT_EQ(swept_scenarios("all", {}).plans.front().scenario_name, "first-start");
 }

@@ -3,6 +3,8 @@
 #include <map>
 #include <utility>
 
+#include "harness/scenario/scenario_reader.hpp"
+
 namespace faultline {
 
 // The plans are ordered by the cost of their list up to their end, so that a costly one delays no
@@ -12,7 +14,7 @@ std::vector<TestPlan> in_equal_shares(std::vector<std::vector<TestPlan>> lists) 
   for (std::vector<TestPlan>& list : lists) {
     double total = 0;
     for (TestPlan& plan : list) {
-      total += estimated_cost(plan);
+      total += estimated_cost(plan) / (scenario::has_twin(plan) ? 2 : 1);
       turns.emplace(turns.empty() ? 0 : total, &plan);
     }
   }

@@ -92,8 +92,8 @@ class SweptCatalogue {
       : request_(in_virtual_time(typed, plan_for(without_swarm(typed)))),
         usual_(plan_for(without_swarm(request_))) {}
 
-  // The cluster, the API and a single node each reach code that the others do not, so they take
-  // turns. On a single node no peer can repair the damage. All three have the default settings
+  // The cluster, the API, its twin and a single node each find bugs that the others do not, so they
+  // take turns. On a single node no peer can repair the damage. All have the default settings
   // first, but frequent snapshots, since a short run would otherwise never save or send one. The
   // other settings follow. The effect of an operator's action depends on the data, so the
   // scenarios with such actions are also played with the other main workloads. Those have the last
@@ -104,9 +104,12 @@ class SweptCatalogue {
     const std::vector<SettingChoices> settings = open_settings();
     const std::vector<SettingChoices> rows =
         rows_with_all_pairs(beginning_with(target.snapshot.settings, settings));
-    std::vector<Family> families(2, family_of(request_, ""));
-    std::erase_if(families[0].members, std::mem_fn(&Member::is_of_api));
-    std::erase_if(families[1].members, std::not_fn(&Member::is_of_api));
+    const Family whole = family_of(request_, "");
+    std::vector<Family> families;
+    for (const Part part : {Part::cluster, Part::api, Part::twin}) {
+      std::erase_if(families.emplace_back(whole).members,
+                    [part](const Member& member) { return member.part != part; });
+    }
     const bool may_be_alone = target.min_nodes == 1 && usual_.nodes > 1 &&
                               !request_.has(&TestPlan::nodes, &TestPlan::machines) &&
                               !avoids(avoided_nodes(1));
@@ -139,9 +142,10 @@ class SweptCatalogue {
 
  private:
   using Plans = std::vector<TestPlan>;
+  enum class Part : std::uint8_t { cluster, api, twin };
   struct Member {
     std::string name;
-    bool is_of_api = false;
+    Part part = Part::cluster;
     bool is_crowd = false;  // Clients work at their full rate, and there is no fault.
   };
   // These scenarios are played with the same options, the cheapest first.
@@ -186,8 +190,11 @@ class SweptCatalogue {
       if (!test.why_skipped.empty() || (needs_maintenance && !has_step(plan, Verb::maintain)))
         continue;
       const bool is_crowd = !test.is_of_api && plan.nemeses.front() == "none";
+      const Part part = scenario::has_twin(plan) ? Part::twin
+                        : test.is_of_api         ? Part::api
+                                                 : Part::cluster;
       by_cost.emplace(suits_first_start(plan) ? 0 : estimated_cost(plan),
-                      Member{test.name, test.is_of_api, is_crowd});
+                      Member{test.name, part, is_crowd});
     }
     Family family{request, suffix};
     for (const auto& [cost, member] : by_cost) family.members.push_back(member);
@@ -196,7 +203,7 @@ class SweptCatalogue {
 
   Plans plans_of(const Family& family, const SettingChoices& row) {
     Plans plans;
-    for (const auto& [name, is_of_api, is_crowd] : family.members) {
+    for (const auto& [name, part, is_crowd] : family.members) {
       if (!is_crowd) {
         plans.push_back(survey(name, with_row(family.request, name, row), family.suffix));
       } else if (family.suffix.empty()) {
