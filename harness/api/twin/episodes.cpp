@@ -94,6 +94,18 @@ std::vector<RecordedCall> calls_before(std::size_t limit, const History& history
   return calls;
 }
 
+// Returns the latest position after `busy_until` from which a twin can go on with this call. If the
+// call is sent during a fault, that position is before the fault, so the twin never meets it.
+std::optional<std::size_t> calm_moment(const History& history,
+                                       const std::vector<FaultPeriod>& faults,
+                                       std::size_t busy_until, const RecordedCall& call) {
+  for (std::size_t at = call.begin; !call.is_read && at > busy_until; --at) {
+    const Op& event = history[at];
+    if (event.type == OpType::invoke && !has_fault(faults, event.time, event.time)) return at;
+  }
+  return std::nullopt;
+}
+
 // Many systems answer with an index or a revision. Returns the values of the field that looks most
 // like one, by call: it never falls from a write to a later one, and it has the most values.
 std::map<std::size_t, std::int64_t> best_counter(const std::vector<RecordedCall>& calls) {
@@ -160,11 +172,10 @@ Episodes episodes_of(const History& history, const TestedApi& api, bool takes_al
   for (std::size_t i = 0; i < episodes.calls.size(); ++i) {
     RecordedCall& call = episodes.calls[i];
     if (!call.is_ok) call.done.answer = nullptr;  // Only its status is compared.
-    const Time time = call.invocation.time;
     if (i == 0) {
       episodes.all.push_back({0, 0});
-    } else if (!call.is_read && busy_until < call.begin && !has_fault(faults, time, time)) {
-      episodes.all.push_back({call.begin, i});
+    } else if (const auto cut = calm_moment(history, faults, busy_until, call)) {
+      episodes.all.push_back({*cut, i});
     }
     busy_until = std::max(busy_until, call.end);
   }

@@ -1,5 +1,5 @@
 // Reads the calls of a history for the twin's check, and divides them into episodes. An episode
-// begins with a write at a calm moment: no call is open or may still take effect, and no fault is
+// begins at a calm moment before a write: no call is open or may still take effect, and no fault is
 // in force. So each episode can be put in order by itself. Pure functions.
 #pragma once
 

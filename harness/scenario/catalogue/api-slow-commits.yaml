@@ -5,20 +5,17 @@ steps:
   - writes: 30
   - repeat: 6
     steps:
-      - repeat: 2
-        steps:
-          - name: {old: leader}
-          - one-of:
-              - packet: {fault: delay 250ms, from: followers, to: old}
-              - steps:
-                  - packet: {fault: delay 500ms, from: followers, to: old}
-                  - repeat: {times: 5, steps: [writes: {count: 1, via: old, expect: any}]}
-              - packet: {fault: delay 1000ms, from: followers, to: old}
-          - writes: {count: 2, via: old, expect: any}
-          - heal
-          - writes: {count: 1, via: leader}
-          - compare: twin
-          - read: {via: leader}
+      - name: {old: leader}
+      - packet: {fault: delay 500ms, from: followers, to: old}
+      - repeat: {times: 5, steps: [writes: {count: 1, via: old, expect: any}]}
+      - one-of:
+          - packet: {fault: delay 250ms, from: followers, to: old}
+          - packet: {fault: delay 1000ms, from: followers, to: old}
+      - writes: {count: 2, via: old, expect: any}
+      - heal
+      - writes: {count: 1, via: leader}
+      - compare: twin
+      - read: {via: leader}
       - name: {old: leader}
       - packet: {fault: delay 100ms, from: followers, to: old}
       - writes: {count: 2, via: any, wait: off}

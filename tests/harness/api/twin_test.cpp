@@ -1,5 +1,6 @@
 #include <gmock/gmock.h>
 
+#include "harness/api/twin/episodes.hpp"
 #include "harness/api/twin/likeness.hpp"
 #include "tests/effort.hpp"
 #include "tests/harness/api/toy_history.hpp"
@@ -92,6 +93,27 @@ TEST(Twin, NeedsNoTwinForAWriteThatWasLost) {
   const TwinOutcome outcome =
       check_with_twin({write, completion(write, OpType::info), mark}, {toy::described(), none});
   EXPECT_EQ(outcome.checked, 1);
+}
+
+TEST(Twin, AnEpisodeThatIsSentDuringAFaultBeginsBeforeThatFault) {
+  const auto cuts_with = [](const std::vector<const char*>& functions) {
+    History history;
+    for (const std::string function : functions) {
+      const bool is_call = function == "push";
+      Op op = is_call ? invocation(kApiCall, CallOp{function}.value())
+                      : invocation(Symbol::of(function), function == "kill" ? "n1" : kTwinOccasion);
+      op.process = is_call ? 0 : kNemesis;
+      op.time = std::ssize(history) * kSecond;
+      history.insert(history.end(), {op, completion(op, is_call ? OpType::ok : OpType::info)});
+    }
+    std::vector<std::size_t> cuts;
+    for (const Episode& one : episodes_of(history, toy::described(), false).all)
+      cuts.push_back(one.cut);
+    return cuts;
+  };
+  EXPECT_THAT(cuts_with({"push", "await", "kill", "push", "push", "compare-answers"}),
+              testing::ElementsAre(0, 2));
+  EXPECT_THAT(cuts_with({"push", "await", "push", "compare-answers"}), testing::ElementsAre(0, 4));
 }
 
 TEST(Twin, TakesAnErrorThatTheTwinLacksForALostWrite) {
