@@ -251,7 +251,26 @@ std::optional<FailureStory::Step> lost_write_of(const Finding& finding,
                         false);
 }
 
+bool may_blame_either_read(const Finding& finding, const StorySources& sources) {
+  const History& history = sources.history;
+  const std::vector<std::size_t> all = witnesses_of(finding, sources);
+  if (finding.kind != kinds::kStaleRead || all.empty()) return false;
+  const std::size_t wrong = wrong_among(all, sources);
+  const auto at = std::ranges::find(all, wrong);
+  const Op* const earlier = at == all.begin() ? nullptr : completion_of(history, *std::prev(at));
+  if (earlier == nullptr || earlier->f != f::kRead) return false;
+  const auto writes_it = [earlier](const Op& op) {
+    const bool is_cas = op.f == f::kCas && op.value.items().size() == 2;
+    return op.key == earlier->key && (is_cas || op.f == f::kWrite) &&
+           (is_cas ? op.value.items().back() : op.value) == earlier->value;
+  };
+  const auto acknowledges_it = [&](const Op& op) { return op.type == OpType::ok && writes_it(op); };
+  const auto before = std::span(history).first(wrong);
+  return std::ranges::any_of(before, writes_it) && std::ranges::none_of(before, acknowledges_it);
+}
+
 std::string title_of(const Finding& finding, const StorySources& sources) {
+  if (may_blame_either_read(finding, sources)) return "Stale read, or read of an uncommitted write";
   const std::optional<MissedWrite> missed = missed_write_of(finding, sources);
   if (!missed) return title_of(finding);
   const Fate fate = missed->fate;

@@ -17,6 +17,9 @@ namespace faultline::storytelling {
 std::string title_of(const Finding& finding);
 // Does the same, but also tells a lost write from a stale read by what clients saw later.
 std::string title_of(const Finding& finding, const StorySources& sources);
+// Returns whether a read has missed a value that only an earlier read has shown to exist. Either
+// read may then be the wrong one, since the write of that value may never have been committed.
+bool may_blame_either_read(const Finding& finding, const StorySources& sources);
 // Returns the step of the acknowledged write, if the finding suggests that one is gone.
 std::optional<FailureStory::Step> lost_write_of(const Finding& finding,
                                                 const StorySources& sources);

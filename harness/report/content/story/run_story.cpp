@@ -173,7 +173,7 @@ class StoryTeller {
     std::erase_if(leaders,
                   [&](const auto& node) { return !leads_at(sources_.leaders, node, wrong->at); });
     if (sources_.nodes == 1) leaders.clear();
-    if (wrong->lanes != clients) {
+    if (wrong->lanes != clients && !may_blame_either_read(finding_, sources_)) {
       story_.title += wrong->is_answered_there ? ", answered by " : ", seen by a client of ";
       story_.title += wrong->lanes.front();
     }

@@ -67,6 +67,19 @@ TEST(RunStory, AStaleReadHasItsLeadersItsFaultAndBothOperations) {
   EXPECT_EQ(story.steps[4].kind, FailureStory::Kind::failure);
 }
 
+TEST(RunStory, ItsTitleBlamesNoNodeIfOnlyAReadHasShownTheMissedValue) {
+  const auto title_after = [](OpType end_of_write) {
+    const Op write{10, 0, f::kWrite, OpType::invoke, {}, {}, {}};
+    const Op read{20, 1, f::kRead, OpType::invoke, {}, {}, {}};
+    History history{write, completion(write, end_of_write), read, completion(read, OpType::ok),
+                    read,  completion(read, OpType::ok)};
+    history[0].value = history[1].value = history[3].value = 19;
+    return told(history, R"({"kind": "stale-read", "events": [2, 3, 5]})").title;
+  };
+  EXPECT_EQ(title_after(OpType::info), "Stale read, or read of an uncommitted write");
+  EXPECT_EQ(title_after(OpType::ok), "Stale read, seen by a client of n2");
+}
+
 TEST(RunStory, ItsTitleTellsALostWriteFromAStaleRead) {
   const auto title_after = [](const char* fault, const std::vector<Value>& last_reads,
                               const char* data_of_n3 = "old") {
