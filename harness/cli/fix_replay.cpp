@@ -54,7 +54,7 @@ Verdict ask_whether_fixed(const FixReplay& replay, ReplayOutput& output) {
     int done = 0;
     check.run(runner, replay.results, [&](const FinishedTrial& finished) {
       ++done;
-      line.show([&] { return fmt::format("{} of {} runs", done, check.planned()); });
+      line.show([&] { return fmt::format("{} of {} runs done", done, check.planned()); });
       TrialOutcome outcome = finished.outcome;
       if (!outcome.directory.empty() && outcome.trouble == TrialOutcome::Trouble::none)
         keep(std::move(outcome).stored(), finished.trial.test.plan);

@@ -26,6 +26,7 @@
 #include "harness/recordings/test_files.hpp"
 #include "harness/registry/registry.hpp"
 #include "harness/report/content/report_json.hpp"
+#include "harness/scenario/scenario_reader.hpp"
 #include "harness/search/sources/series.hpp"
 #include "harness/session/judge.hpp"
 #include "harness/session/second_run.hpp"
@@ -236,7 +237,9 @@ class ScheduleFolder {
       const Judgement& judgement = shown->decisive.judgement;
       const bool is_valid = verdict == Verdict::valid;
       print_row(test.name, to_string(verdict),
-                is_valid ? run_line(shown->decisive) : judgement.report.reason);
+                !is_valid      ? judgement.report.reason
+                : is_verbose() ? run_line(shown->decisive)
+                               : scenario::steps_of(test.test.plan).value().about);
       if (const std::string unreached = text_of_unreached(judgement.report); !unreached.empty())
         print_row("", "", "but " + unreached);
       if (!is_valid || !judgement.meets_requirements()) failures_.push_back(*shown);
@@ -347,7 +350,7 @@ class ScheduleFolder {
   std::vector<ScheduleRuns> failures_;  // These are printed below the table of the catalogue.
   bool has_shown_violation_ = false;
   bool has_traced_ = false;  // Only the first violation is repeated for its messages.
-  RunTally tally_;  // It counts whole tests, except that `broken` counts single runs.
+  RunTally tally_;           // It counts whole tests, except that `broken` counts single runs.
   std::vector<std::pair<Verdict, std::string>> failed_;  // files
   std::vector<RunResult> runs_;
   RuleCoverage rules_;

@@ -47,39 +47,40 @@ std::vector<MissingAbility> missing_abilities(const std::string& name) {
   const bool has_leader = asks_for(*file, &folder::Role::leader);
   if (target.nodes != 1) {
     unless(has_leader || file->protocol, "leader",
-           "how to ask who leads, if any node does: bugs in elections and failovers");
+           "how to ask who leads, if any node does; finds bugs in elections and failovers");
     unless(!has_leader || std::ranges::any_of(file->roles, has_term), "leader.term",
-           "how to ask for a node's term: a node that forgets it");
+           "how to ask for a node's term; finds a node that forgets it");
     unless(file->protocol.has_value(), "protocol",
-           "raft or paxos: broken rules that no client sees");
+           "raft or paxos; finds broken rules that no client sees");
     unless(asks_for(*file, &folder::Role::contents), "contents",
-           "how to read a node's own copy: replicas that differ, or never catch up");
+           "how to read a node's own copy; finds replicas that differ, or never catch up");
     unless(file->members.has_value(), "members",
-           "how to add and remove nodes: bugs in such changes");
+           "how to add and remove nodes; finds bugs in such changes");
     unless(target.min_nodes > 0 || file->roles.size() > 1 || target.has_images, "min_nodes",
-           "1, if one node works alone: bugs that its peers would repair");
+           "1, if one node works alone; finds bugs that its peers would repair");
     unless(target.survival.promises(kMinorityDown) || file->roles.size() > 1, "minority-down",
            target.survival.excludes(kMinorityDown)
-               ? "in the list \"survives\": most scenarios are skipped without it"
-               : "in the list \"survives\": outages while a majority is up");
+               ? "add this to the list \"survives\"; most scenarios are skipped without it"
+               : "add this to \"survives\", the list of tolerated faults; finds outages while a "
+                 "majority is up");
   }
   unless(!target.snapshot.line.empty(), "snapshot",
-         "what a node logs when it takes a snapshot: bugs in catching up");
+         "what a node logs when it takes a snapshot; finds bugs in catching up");
   unless(std::ranges::any_of(target.settings, &Setting::drawn), "settings",
-         "options that tests may vary, such as small limits: bugs in rarely run code");
+         "options that tests may vary, such as small limits; finds bugs in rarely run code");
   unless(!file->faults.empty(), "faults",
-         "an operator's commands, such as a compaction: bugs in those");
+         "an operator's commands, such as a compaction; finds bugs in those");
   const bool states_survival =
       !target.survival.promised.empty() || !target.survival.excluded.empty();
   unless(states_survival, "survives",
          "further faults that it must survive, such as shutdowns or wrong clocks");
   unless(!target.survival.promises(kKillNemesis) || !target.survival.excludes(kAvoidedLoss),
-         "survives", "missing syncs, if it also lists \"power-failures\"");
+         "survives", "add \"power-failures\"; finds missing syncs");
   unless(file->keeps_clients || std::ranges::none_of(file->clients, is_program), "keep_clients",
-         "true, if a client can go on after a time-out: faster runs");
+         "true, if a client can go on after a time-out; makes runs faster");
   unless(!file->programs.empty() || !file->releases.empty() || !file->versions.empty() ||
              target.has_images,
-         "releases", "how to install other releases: bugs in upgrades");
+         "releases", "how to install other releases; finds bugs in upgrades");
   return missing;
 }
 

@@ -61,6 +61,7 @@ faultline_library(faultline_searches COLD SOURCES
   shrink/shrink_search.cpp
   shrink/shrink_steps.cpp
   shrink/step_edits.cpp
+  shrink/step_notes.cpp
   shrink/trigger.cpp
   sources/command_seeds.cpp
   sources/corpus.cpp

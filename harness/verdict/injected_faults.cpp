@@ -81,7 +81,7 @@ std::string fault_in_words(std::string_view kind) {
       {kMembershipNemesis, "membership change"},
       {kMessageNemesis, "message fault"},
       {"packet", "packet fault"},
-      {kPointNemesis, "system-call fault"},
+      {kPointNemesis, "fault at a system call"},
       {"stall", "pause with late messages"}};
   const auto words = kWords.find(kind);
   return std::string(words == kWords.end() ? kind : words->second);

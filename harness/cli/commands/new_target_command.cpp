@@ -88,7 +88,7 @@ void make_virtual_the_default(const TargetEntry& pattern, const std::string& nam
 
 void print_what_is_next(const TargetEntry& pattern, const std::string& name) {
   if (pattern.name.starts_with(kExample)) {
-    fmt::print("{}/ has a small replicated store that works, with a bug to find:\n", name);
+    fmt::print("{}/ has a small replicated store with bugs to find:\n", name);
   } else {
     fmt::print("{}/ is a copy of {}, {}:\n", name, pattern.name, pattern.doc);
   }

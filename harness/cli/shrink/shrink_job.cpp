@@ -223,7 +223,7 @@ class ShrinkJob {
     std::optional<Shrunk> shrunk =
         search_smallest(failed, *oracle, [&](std::string_view what, const Extent& best) {
           line.show([&] {
-            return fmt::format("shrinking: {:.0f} s, {}; {} left{}", line.seconds(),
+            return fmt::format("shrinking: {:.0f} s, {}; the shortest has {}{}", line.seconds(),
                                counted(static_cast<std::size_t>(oracle->runs()), "run"),
                                extent_text(best),
                                is_verbose() ? fmt::format("; now: {}", what) : "");

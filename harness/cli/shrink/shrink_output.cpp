@@ -12,6 +12,7 @@
 #include "harness/core/tools/own_command.hpp"
 #include "harness/core/tools/time_text.hpp"
 #include "harness/report/content/report_json.hpp"
+#include "harness/search/shrink/step_notes.hpp"
 
 namespace faultline::cli {
 namespace {
@@ -95,9 +96,10 @@ void print_schedule(const ShrinkEnd& end, const Shrunk& shrunk, const StoredRun&
   fmt::print("\n{}\n",
              shrunk.minimal
                  ? "Minimal: without any one of these operations or faults the run no longer fails"
-                 : "Stopped early: a longer --for may shrink it further");
+                 : "Stopped early: with a longer time limit (--for), it may shrink further");
   if (is_verbose()) fmt::print("  schedule {}\n", end.schedule);
   fmt::print("  repeat   {}\n", end.command);
+  fmt::print("           this schedule has the exact operations and faults, with their times\n");
 }
 
 void print_rest(const ShrinkEnd& end) {
@@ -111,8 +113,8 @@ void print_rest(const ShrinkEnd& end) {
     fmt::print("\nThe scenario still has {} lines. Give shrink more time with --for.\n\n", lines);
   } else if (!end.test.steps.empty()) {
     const std::size_t options = is_verbose() ? 0 : end.test.steps.find("\nsteps:") + 1;
-    fmt::print("\nThis scenario has {} failure:\n\n{}\n", is_earlier ? "the earlier" : "the same",
-               end.test.steps.substr(options));
+    fmt::print("\nThis scenario has {} failure:\n\n{}\n{}", is_earlier ? "the earlier" : "the same",
+               end.test.steps.substr(options), notes_on_steps(end.test.steps));
     if (options > 0) fmt::print("Its file also has the options of the test.\n");
   }
   fmt::print("  for CI   {}\n", end.test.command);

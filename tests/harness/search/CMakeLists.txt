@@ -13,7 +13,7 @@ faultline_test(search_test LABEL unit SOURCES
   shrink_trials_test.cpp
   sources_test.cpp
   steering_test.cpp
-  step_edits_test.cpp
+  step_edits_test.cpp step_notes_test.cpp
   step_shrinking_test.cpp
   sweep_budget_test.cpp
   sweep_test.cpp

@@ -8,8 +8,8 @@
 #include "harness/core/tools/own_command.hpp"
 #include "harness/report/failure_story.hpp"
 #include "harness/report/results.hpp"
-#include "harness/scenario/scenario_reader.hpp"
 #include "harness/search/campaign/pages/sweep_report.hpp"
+#include "harness/search/shrink/step_notes.hpp"
 #include "harness/verdict/injected_faults.hpp"
 
 namespace faultline {
@@ -40,11 +40,8 @@ std::string command_of(const ShortTest& test) {
 
 std::string steps_and_story(const ShortTest& test) {
   const std::size_t begin = ("\n" + test.steps).find("\nsteps:\n");
-  std::string steps = begin == std::string::npos ? "" : test.steps.substr(begin) + "\n";
-  const auto read = scenario::read_scenario(steps);
-  if (read && std::ranges::count(read->steps, scenario::Verb::trap, &scenario::Step::verb) > 0)
-    steps += "A trap injects its fault when the node makes that call. Its own steps follow.\n\n";
-  return steps + stored_story(test.run);
+  const std::string steps = begin == std::string::npos ? "" : test.steps.substr(begin) + "\n";
+  return steps + notes_on_steps(steps) + stored_story(test.run);
 }
 
 std::string reason_of(const CampaignSummary& summary) {

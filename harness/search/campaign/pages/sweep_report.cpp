@@ -87,7 +87,7 @@ std::string sweep_progress(const Campaign& campaign, const std::vector<RunRecord
     const auto seeds = std::ranges::count_if(records, [](const auto& one) { return !one.swept; });
     return fmt::format("{} of {}, {}, {}", coverage.scenarios.done,
                        counted(coverage.scenarios.all, "scenario"), counted(cases, "case"),
-                       counted(static_cast<std::size_t>(seeds), "seed"));
+                       counted(static_cast<std::size_t>(seeds), "random run"));
   }
   const std::string bar =
       coverage.knows_cases ? bar_of({cases, cases + coverage.left_in_shard}) + " cases"
