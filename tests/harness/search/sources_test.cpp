@@ -156,9 +156,9 @@ TEST(SweptScenarios, OfASingleNodeTakeTurnsWithThoseOfTheClusterBeforeAnySetting
 
 TEST(SweptScenarios, WithATwinGetTwiceTheShare) {
   const auto plan = [](const char* name, const char* across) {
-    return TestPlan{
-        .scenario_name = name,
-        .scenario = fmt::format("workload: api\nsteps: [writes: 5, compare: {}]", across)};
+    TestPlan one{.scenario_name = name};
+    one.scenario = fmt::format("workload: api\nsteps: [writes: 5, compare: {}]", across);
+    return one;
   };
   const std::vector<TestPlan> plain(3, plan("p", "nodes"));
   const std::vector<TestPlan> twins(4, plan("t", "twin"));
