@@ -3,7 +3,6 @@
 usage: twin_test.py [TEST] PROGRAM
 """
 import json
-import re
 import shutil
 
 from scratch_target import ScratchTarget, main
@@ -52,20 +51,6 @@ class Twin(ScratchTarget):
         steps = (self.here / "results/latest/steps.txt").read_text()
         self.assertEqual([steps.count(step) for step in (" isolate: ", " heal ", " compare: ")],
                          [1, 1, 3], steps)
-
-    def test_a_new_leader_is_first_asked_about_the_last_write_before_it(self):
-        self.run_program(f"test api-new-leaders {FIXED}")
-        lines = (self.here / "results/latest/history.jsonl").read_text().splitlines()
-        last, before, pairs = set(), set(), []
-        for _, _, kind, function, *rest in map(json.loads, lines[1:]):
-            if function == "start-partition":
-                before = last
-            elif function == "call" and kind != "invoke":
-                last = set(re.findall(r'"id": ?("[^"]+")', " ".join(rest[1][1:])))
-                if before:
-                    pairs.append(bool(before & last))
-                    before = set()
-        self.assertGreater(sum(pairs), len(pairs) / 2, pairs)
 
     def test_a_correct_service_has_an_order(self):
         varying = []  # A twin learns nothing from a run whose answers it happens to repeat.

@@ -7,7 +7,7 @@ steps:
     steps:
       - name: {old: leader}
       - packet: {fault: delay 100ms, from: all}
-      - writes: {count: 1, via: leader}
+      - writes: {count: 2, via: old, expect: any}
       - isolate: old
       - await: new-leader
       - read: {via: leader, wait: off}

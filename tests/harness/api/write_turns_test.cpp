@@ -131,4 +131,28 @@ TEST(WriteTurns, MostWritesOfAMixTakeTheirTurn) {
   EXPECT_GT(closes, 75);
 }
 
+TEST(WriteTurns, ANewLeaderIsFirstAskedAboutTheLastWriteOfTheOldOne) {
+  const auto repeats_under = [](const char* next_leader) {
+    CallMix mix(rooms(), std::nullopt);
+    mix.prepare_for_twin();
+    const auto see_leader = [&mix](const char* node) {
+      Op mark = invocation(f::kLeader, node);
+      mark.process = kNemesis;
+      mix.see(completion(mark, OpType::info));
+    };
+    see_leader("n1");
+    mix.see(invocation(kApiCall, CallOp{"open", {{"room", 4'711}}, "c1"}.value()));
+    see_leader(next_leader);
+    Rng rng(1);
+    int repeats = 0;
+    for (int i = 0; i < 50; ++i) {
+      const Json arguments = CallOp::of(mix.draw_at(kSecond, rng))->arguments;
+      repeats += arguments.contains("room") && arguments["room"] == 4'711 ? 1 : 0;
+    }
+    return repeats;
+  };
+  EXPECT_EQ(repeats_under("n1"), 0);
+  EXPECT_EQ(repeats_under("n2"), 50);
+}
+
 }  // namespace faultline::api::write_turns_test
