@@ -168,8 +168,8 @@ Result<TraceMessages> read_messages(const Source& trace, const EventWindow& wind
   }
 }
 
-std::string answering_node(const Source& trace, Time invoked, Time completed) {
-  constexpr Duration kTimeToRead = kMillisecond / 10;  // A client's program may need that.
+std::string answering_node(const Source& trace, Duration time_to_read, Time invoked,
+                           Time completed) {
   const std::string clients = node_name(kClients);
   const auto has_answered = [&](const RunEvent& one) {
     return one.to == clients && one.at >= invoked && one.copies > 0 && one.ended <= completed;
@@ -179,7 +179,7 @@ std::string answering_node(const Source& trace, Time invoked, Time completed) {
   std::set<std::string> last;
   for (std::size_t i = 0; read && i < read->messages.size(); ++i) {
     all.insert(read->messages[i].from);
-    if (read->messages[i].ended >= completed - kTimeToRead) last.insert(read->messages[i].from);
+    if (read->messages[i].ended >= completed - time_to_read) last.insert(read->messages[i].from);
   }
   const std::set<std::string>& nodes = last.empty() ? all : last;
   return nodes.size() == 1 ? *nodes.begin() : "";

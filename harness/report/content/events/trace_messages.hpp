@@ -23,8 +23,9 @@ Result<TraceMessages> read_messages(const Source& trace, const EventWindow& wind
                                     const EventTest& keep);
 
 // Returns the node that has answered an operation: the only one whose messages reached the clients
-// just before the operation was complete, or else while it ran. Returns an empty text if there is
-// none, or several.
-std::string answering_node(const Source& trace, Time invoked, Time completed);
+// in the last `time_to_read` before the operation was complete, or else while it ran. Returns an
+// empty text if there is none, or several.
+std::string answering_node(const Source& trace, Duration time_to_read, Time invoked,
+                           Time completed);
 
 }  // namespace faultline

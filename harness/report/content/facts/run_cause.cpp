@@ -119,7 +119,11 @@ void add_story(const JudgedRun& judged, RunPage& page) {
   if (has_programs) sources.log = read_log_lines(judged.run, {}, {}).events;
   const Result<Source> trace =
       has_trace(judged.run) ? Source::open(judged.run.file(sim::kTraceFile)) : Error{};
-  if (trace) sources.answering_node = std::bind_front(answering_node, std::cref(*trace));
+  // A real client may read until the connection is closed. That comes in a packet of its own, which
+  // the trace lacks, and another client may get an answer meanwhile.
+  const Duration time_to_read = kMillisecond / 10 + (has_programs ? 2 * judged.plan.latency : 0);
+  if (trace)
+    sources.answering_node = std::bind_front(answering_node, std::cref(*trace), time_to_read);
   page.story = failure_story(sources);
 }
 
