@@ -69,7 +69,7 @@ std::vector<MissingAbility> missing_abilities(const std::string& name) {
   unless(std::ranges::any_of(target.settings, &Setting::drawn), "settings",
          "options that tests may vary, such as small limits; finds bugs in rarely run code");
   unless(!file->faults.empty(), "faults",
-         "an operator's commands, such as a compaction; finds bugs in those");
+         "admin commands to run during tests, such as a compaction; finds bugs in those");
   const bool states_survival =
       !target.survival.promised.empty() || !target.survival.excluded.empty();
   unless(states_survival, "survives",

@@ -89,7 +89,7 @@ std::vector<Probe> probes_after_samples(std::string_view object, std::int64_t ke
     for (const Value& value : {written, Value(5), written})
       probes.push_back({"same value", invocation(f::kWrite, value, key)});
     probes.push_back({"same value", invocation(f::kRead, {}, key), OpType::ok, written,
-                      "the last three writes were of this value, another one, and this one",
+                      "writing an earlier value again must take effect",
                       "values repeat, so give each request an id of its own, such as {request}"});
   }
   if (has_one_key) return probes;

@@ -214,7 +214,8 @@ class ShrinkJob {
     const std::string rule =
         fmt::format("; a smaller test counts if {} still finds {}; {}", failed.failure.name.check,
                     failure_text(failed.failure.name), oracle->rule());
-    say(fmt::format("shrinking {}: {}{}", steps_ ? "a run of those steps" : end_.recorded,
+    say(fmt::format("shrinking {}: {}{}",
+                    steps_ ? "the operations of one run of those steps" : end_.recorded,
                     extent_text(extent_of(failed.as_test())), is_verbose() ? rule : ""));
     oracle->time_is_up = [&] {
       return runner.is_stopped() || time_.spent() > time_.for_search(oracle->longest_run());

@@ -56,7 +56,8 @@ Json to_json(const ShrinkEnd::Other& other) {
 
 std::string_view text_of_ending(const Schedule& schedule) {
   if (schedule.ending == Schedule::Ending::at_once) {
-    return "  The failure shows without healing the faults, and without final reads\n";
+    return "  The failure shows without healing the faults, and without the final reads of all "
+           "keys\n";
   }
   return schedule.last ? "" : "  In the end, all faults are healed, and final reads follow\n";
 }
@@ -121,8 +122,9 @@ void print_rest(const ShrinkEnd& end) {
   if (end.test.failed == 0) {
     fmt::print("           this test repeats only that run: {}\n", end.why_exact);
   } else {
-    fmt::print("           it failed with {} of {} seeds, so it tries up to {}\n", end.test.failed,
-               end.test.tried, counted(static_cast<std::size_t>(end.test.runs), "seed"));
+    fmt::print("           it failed with {} of {} seeds, so that command tries up to {}\n",
+               end.test.failed, end.test.tried,
+               counted(static_cast<std::size_t>(end.test.runs), "seed"));
   }
   if (end.test.rate.runs_to_rule_out())
     fmt::print("  then     fix the bug, and ask whether it is gone: {}\n", own_command(end.replay));

@@ -1,4 +1,4 @@
-about: Many clients work on the same fresh keys as fast as they can
+about: Many clients work on the same few keys as fast as they can
 concurrency: 12
 threads-per-key: 12
 rate: 500

@@ -1,4 +1,4 @@
-about: The leader is killed while clients work, and its successor answers from its first moment
+about: The leader is killed while clients work, and its successor is asked as soon as it is elected
 needs: [minority-down]
 steps:
   - load

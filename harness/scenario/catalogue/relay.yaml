@@ -1,4 +1,4 @@
-about: Each majority has only one node that knows the latest writes
+about: Each leader is killed in turn, as a node returns that has missed its writes
 needs: [minority-down]
 steps:
   - writes: 2

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "harness/core/faults/op_nodes.hpp"
+#include "harness/core/nemesis_op.hpp"
 #include "harness/search/shrink/shrink_candidates.hpp"
 #include "harness/search/shrink/shrink_list.hpp"
 
@@ -340,7 +341,10 @@ Shrunk shrink(ScheduledTest test, const ShrinkHooks& hooks, std::vector<Schedule
 Extent extent_of(const ScheduledTest& test) {
   Extent extent;
   const Ops ops = ops_of(test);
-  for (const Op& op : ops) ++(op.is_nemesis() ? extent.faults : extent.ops);
+  for (const Op& op : ops) {
+    if (!op.is_nemesis()) ++extent.ops;
+    if (op.is_nemesis() && is_fault_or_cure(op.f)) ++extent.faults;  // A wait is neither.
+  }
   extent.processes = threads_of(test).size();
   extent.keys = keys_of(test).size();
   extent.nodes = test.plan.nodes;

@@ -9,7 +9,8 @@ using testing::HasSubstr;
 using testing::Not;
 
 TEST(StepNotes, ExplainOnlyTheWordsThatTheStepsUse) {
-  EXPECT_EQ(notes_on_steps("steps: [writes: 1, kill: leader, read]"), "");
+  EXPECT_EQ(notes_on_steps("steps: [kill: leader, read]"), "");
+  EXPECT_THAT(notes_on_steps("steps: [read: everywhere]"), HasSubstr("`everywhere`"));
   EXPECT_EQ(notes_on_steps("no scenario"), "");
   EXPECT_THAT(notes_on_steps("steps: [trap: {at: sync log, fault: power-after}, writes: 1]"),
               AllOf(HasSubstr("`trap`"), HasSubstr("`at`"), Not(HasSubstr("`heal`"))));
