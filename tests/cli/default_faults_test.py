@@ -120,7 +120,7 @@ class Variety(Series):
         self.describe(nodes=3, survives=["kills"])
         said = self.run_program("doctor --target ./kv --env virtual").stdout
         self.assertRegex(said, "contents +how to .*replicas that differ")
-        self.assertRegex(said, r"survives +missing syncs")
+        self.assertRegex(said, r"survives +.*finds missing syncs")
         self.assertRegex(said, "releases +how to .*bugs in upgrades")
         self.describe(nodes=3, survives=["kills", "power-failures"], releases=["conda:kv@RELEASE"])
         said = self.run_program("doctor --target ./kv --env virtual").stdout
