@@ -24,7 +24,9 @@ constexpr std::array<Note, 8> kNotes{{
     {"writes", "sends that many writes",
      [](const Step& step) { return step.verb == Verb::writes; }},
     {"everywhere", "reads the latest keys through each node",
-     [](const Step& step) { return step.verb == Verb::read && step.get("via") == Value("all"); }},
+     [](const Step& step) {
+       return step.verb == Verb::read && step.fields.size() == 1 && step.get("via") == Value("all");
+     }},
     {"name", "gives a node a label for later steps",
      [](const Step& step) { return step.verb == Verb::name; }},
     {"trap", "waits until a node makes a call, injects a fault there, and plays its own steps",

@@ -50,8 +50,7 @@ TEST(Ddmin, NeedsFewTestsForOneOfMany) {
 
 // Fails if at least three are left, whichever: not what ddmin is made for, but still 1-minimal.
 TEST(Ddmin, IsOneMinimalAlsoIfItemsStandInForOneAnother) {
-  const auto kept = ddmin(
-      50, [](const Positions& some) { return some.size() >= 3; }, kNeverStop);
+  const auto kept = ddmin(50, [](const Positions& some) { return some.size() >= 3; }, kNeverStop);
   EXPECT_EQ(kept.size(), 3U);
 }
 
@@ -116,6 +115,16 @@ TEST(Shrink, LeavesWhatTheFailureNeedsAndNothingElse) {
   EXPECT_TRUE(has(shrunk.test, "write", 300));
   EXPECT_TRUE(has(shrunk.test, "write", 401));
   EXPECT_LE(extent.time, 300 * kMillisecond);
+}
+
+TEST(Shrink, AWaitCountsAsNeitherAFaultNorAnOperation) {
+  ScheduledTest test;
+  for (const char* function : {"kill", "await", "start"}) {
+    test.schedule.main.ops.push_back(invocation(Symbol::of(function)));
+    test.schedule.main.ops.back().process = kNemesis;
+  }
+  EXPECT_EQ(extent_of(test).faults, 2U);
+  EXPECT_EQ(extent_of(test).ops, 0U);
 }
 
 TEST(Shrink, AFaultAloneIsMinimalToo) {

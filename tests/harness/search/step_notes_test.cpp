@@ -11,6 +11,7 @@ using testing::Not;
 TEST(StepNotes, ExplainOnlyTheWordsThatTheStepsUse) {
   EXPECT_EQ(notes_on_steps("steps: [kill: leader, read]"), "");
   EXPECT_THAT(notes_on_steps("steps: [read: everywhere]"), HasSubstr("`everywhere`"));
+  EXPECT_EQ(notes_on_steps("steps: [read: {via: all, wait: off}]"), "");
   EXPECT_EQ(notes_on_steps("no scenario"), "");
   EXPECT_THAT(notes_on_steps("steps: [trap: {at: sync log, fault: power-after}, writes: 1]"),
               AllOf(HasSubstr("`trap`"), HasSubstr("`at`"), Not(HasSubstr("`heal`"))));
