@@ -146,7 +146,8 @@ TEST_F(ShrinkTest, AtItsTimeLimitItKeepsTheBestSoFar) {
   EXPECT_EQ(program.run("test --schedule least.jsonl").code, 1);
 }
 
-// Two hours go by before the bug shows, so that the last run can be cut short before it.
+// The bug shows late, so that the last run can be cut short before it. A run must still take far
+// less than the ten seconds that `shrink` grants it.
 TEST_F(ShrinkTest, AResultThatDoesNotFailInTheEndIsUnknown) {
   program.run("test --no-swarm --time-limit 1 --nemesis none --bug follower-read");
   nlohmann::json plan{{"faultline", "schedule"}, {"version", 1}};
@@ -154,7 +155,7 @@ TEST_F(ShrinkTest, AResultThatDoesNotFailInTheEndIsUnknown) {
   stored.erase("faultline");
   plan.update(stored);
   std::string text = plan.dump() + "\n";
-  constexpr std::int64_t kBegin = 2 * 3600 * 1'000'000'000LL;
+  constexpr std::int64_t kBegin = 600 * 1'000'000'000LL;
   for (int value = 0; value < 5; ++value) {
     const std::int64_t write = kBegin + value * 1'000'000'000LL;
     text += nlohmann::json{write, 0, "invoke", "write", 7, value}.dump() + "\n";
@@ -167,9 +168,10 @@ TEST_F(ShrinkTest, AResultThatDoesNotFailInTheEndIsUnknown) {
   program.write("late.jsonl", text);
   ASSERT_EQ(program.run("test --schedule late.jsonl").code, 1);
   const Ended ended = program.shell(
-      "runs() { ls -d results/raft-register/2* | wc -l; }; before=$(runs); "
+      "count() { set -- results/raft-register/2*; runs=$#; }; count; before=$runs; "
       "\"$P\" shrink --time-limit 0.001 --output least.jsonl & shrink=$!; "
-      "until test $(runs) -gt $before; do sleep 0.02; done; kill -TERM $shrink; wait $shrink");
+      "while count; test $runs = $before && kill -0 $shrink; do sleep 0.01; done; "
+      "kill -TERM $shrink; wait $shrink");
   EXPECT_EQ(ended.code, 2) << ended.out << ended.err;
   EXPECT_THAT(ended.out, HasSubstr("last run linearizable did not find stale-read"));
 }
