@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <cstdlib>
 #include <optional>
 #include <stdexcept>
 #include <string_view>
@@ -32,6 +33,11 @@ bool has_same_history(const RunDirectory& first, const RunDirectory& second, boo
                        : now.text() == before.text();
 }
 
+bool is_turned_off() {
+  const char* const variable = std::getenv("FAULTLINE_NO_MESSAGES");
+  return variable != nullptr && *variable != '\0';
+}
+
 }  // namespace
 
 void repeat_with_trace(const RunDirectory& run, TestPlan plan, const Schedule* schedule,
@@ -56,7 +62,7 @@ void add_messages_to_report(const StoredRun& done, const TestPlan& plan) {
   const Judgement& judgement = done.judgement;
   constexpr std::size_t kMaxEvents = 100'000;
   if (judgement.report.verdict != Verdict::invalid || !judgement.unsaved.empty() ||
-      !plan.is_in_virtual_time() || has_trace(done.run) || interrupted())
+      !plan.is_in_virtual_time() || has_trace(done.run) || interrupted() || is_turned_off())
     return;
   std::error_code ignored;
   if (done.wall_seconds > kMaxSeconds || judgement.events > kMaxEvents ||

@@ -13,7 +13,7 @@ void repeat_with_trace(const RunDirectory& run, TestPlan plan, const Schedule* s
 
 // Adds the trace to an invalid run that has just ended, and writes its report again. It does
 // nothing if the run is long, cannot be repeated, or has secrets, which its messages would show.
-// The report then offers `diagram`.
+// FAULTLINE_NO_MESSAGES turns it off, too. The report then offers `diagram`.
 void add_messages_to_report(const StoredRun& done, const TestPlan& plan);
 
 }  // namespace faultline

@@ -56,7 +56,7 @@ class Manual(unittest.TestCase):
         Path("faultline").symlink_to(PROGRAM)
         path = scratch.name + os.pathsep + os.environ["PATH"]
         self.environment = os.environ | {"PATH": path, "FAULTLINE_NO_SHRINK": "",
-                                         "FAULTLINE_VERBOSE": ""}
+                                         "FAULTLINE_NO_MESSAGES": "", "FAULTLINE_VERBOSE": ""}
 
     def shell(self, command):
         return subprocess.run(["sh", "-c", command], env=self.environment, capture_output=True,

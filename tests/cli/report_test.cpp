@@ -138,7 +138,7 @@ TEST(Report, ThatCannotBeWrittenIsAWarning) {
 // Without a second command, and without another history.
 TEST(Report, OfATracedRunHasItsMessagesAndLeaders) {
   const Program program;
-  ASSERT_EQ(program.run("test --bug stale-read --seed 1").code, 1);
+  ASSERT_EQ(program.shell("FAULTLINE_NO_MESSAGES= \"$P\" test --bug stale-read --seed 1").code, 1);
   const std::string history = slurp(program.latest("history.jsonl"));
   EXPECT_FALSE(run_in(slurp(program.latest("report.html")))["leaders"].empty());
   ASSERT_TRUE(fs::remove(program.latest("trace.jsonl")));  // Only a first failure gets one.

@@ -12,6 +12,7 @@ from scratch_target import ScratchTarget, main
 
 RUNS = int(os.environ.get("FAULTLINE_TRUTH_RUNS", 3))
 BUGS = ["stale-read", "ack-before-commit", "count-before-sync"]
+os.environ.pop("FAULTLINE_NO_MESSAGES", None)
 
 
 def page_of(run):
@@ -129,6 +130,12 @@ class Terminal(ScratchTarget):
         self.assertRegex(said, r"read at n\d .*\n\nINVALID: .*\n  report .*\n  shrink .*\n$")
         rows = page_of(self.here / "results/latest")["space_time"]["diagram"]["rows"]
         self.assertIn("message", {row["kind"] for row in rows})
+
+    def test_a_variable_turns_the_second_run_off(self):
+        self.variables["FAULTLINE_NO_MESSAGES"] = "1"
+        self.run_program("test isolated-leader --bug stale-read", 1)
+        self.assertFalse((self.here / "results/latest/trace.jsonl").exists())
+        self.assertIn(" diagram ", page_of(self.here / "results/latest")["space_time"]["command"])
 
     def test_what_was_avoided_is_always_said(self):
         for test in ("--time-limit 5", "--time-limit 5 --verbose", "--time-limit 5 --seeds 1-2",
