@@ -6,6 +6,7 @@
 #include <array>
 #include <bit>
 #include <bitset>
+#include <cassert>
 #include <cstring>
 #include <string_view>
 
@@ -286,17 +287,26 @@ bool is_meant(Code code, Unrepeatable& found) {
 // A byte such as 0x0f is so frequent that memchr() would return after a few bytes each time.
 std::vector<std::size_t> find_pairs(Code code, std::uint8_t first,
                                     std::initializer_list<std::uint8_t> seconds) {
-  const auto matches = [code](std::size_t at, std::uint8_t byte) {
-    const __m128i bytes = _mm_loadu_si128(reinterpret_cast<const __m128i*>(&code[at]));
-    return static_cast<unsigned>(
-        _mm_movemask_epi8(_mm_cmpeq_epi8(bytes, _mm_set1_epi8(static_cast<char>(byte)))));
+  constexpr std::size_t kMaxSeconds = 4;
+  assert(seconds.size() > 0 && seconds.size() <= kMaxSeconds);
+  const auto repeated = [](std::uint8_t byte) { return _mm_set1_epi8(static_cast<char>(byte)); };
+  const auto second = [&](std::size_t i) { return repeated(seconds.begin()[i % seconds.size()]); };
+  const __m128i a = second(0);
+  const __m128i b = second(1);
+  const __m128i c = second(2);
+  const __m128i d = second(3);
+  const auto load = [code](std::size_t at) {
+    return _mm_loadu_si128(reinterpret_cast<const __m128i*>(&code[at]));
   };
   std::vector<std::size_t> places;
   std::size_t at = 0;
   for (; at + sizeof(__m128i) < code.size(); at += sizeof(__m128i)) {
-    unsigned found = 0;
-    for (const std::uint8_t second : seconds) found |= matches(at + 1, second);
-    for (found &= matches(at, first); found != 0; found &= found - 1) {
+    const __m128i next = load(at + 1);
+    const __m128i pairs = _mm_cmpeq_epi8(load(at), repeated(first)) &
+                          (_mm_cmpeq_epi8(next, a) | _mm_cmpeq_epi8(next, b) |
+                           _mm_cmpeq_epi8(next, c) | _mm_cmpeq_epi8(next, d));
+    for (auto found = static_cast<unsigned>(_mm_movemask_epi8(pairs)); found != 0;
+         found &= found - 1) {
       places.push_back(at + static_cast<std::size_t>(std::countr_zero(found)));
     }
   }

@@ -14,7 +14,7 @@ namespace faultline::virtual_time {
 
 using Code = std::span<const std::uint8_t>;
 
-// Returns the places where `first` is followed by one of `seconds`, in ascending order.
+// Returns the places where `first` is followed by one of up to four `seconds`, in ascending order.
 std::vector<std::size_t> find_pairs(Code code, std::uint8_t first,
                                     std::initializer_list<std::uint8_t> seconds);
 

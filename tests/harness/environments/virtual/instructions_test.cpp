@@ -36,6 +36,7 @@ TEST(Instructions, PairsOfBytesAreFoundAtAnyPlaceInCodeOfAnyLength) {
         expected.push_back(at);
     }
     EXPECT_EQ(find_pairs(code, 0x80, {0x7e, 0x80}), expected) << size;
+    EXPECT_EQ(find_pairs(code, 0x80, {1, 2, 0x7e, 0x80}), expected) << size;
   }
 }
 
