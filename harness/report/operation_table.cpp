@@ -121,7 +121,7 @@ class Reader {
   }
   bool has_words(const Op& op) const {
     static const Symbol kTxn = Symbol::of("txn");
-    return text_.is_of_store() || op.f == kTxn || OpText::is_api_call(op);
+    return text_.is_of_store() || op.f == kTxn || text_.is_api_call(op);
   }
   std::uint32_t words(const std::string& text) {
     const Shown shown{text, Form::words};
@@ -154,7 +154,7 @@ class Reader {
     row.end = std::max(op.time, row.start);
     row.outcome = op.type;
     row.error = error(op.error);
-    if (OpText::is_api_call(op)) {
+    if (text_.is_api_call(op)) {
       row.argument = words(text_.argument(op));
       row.result = words(text_.result(history[row.position], op));
     } else if (op.type == OpType::ok) {

@@ -65,7 +65,8 @@ class Twin(ScratchTarget):
         self.skip_barrier()
         said = self.run_program(f"test stale.yaml {FIXED}", 1).stdout
         self.assertRegex(said, r"INVALID: \w+Ticket.* which no order of the calls explains")
-        self.assertRegex(said, r"Tickets? \{.*\} at n\d returns 200 ")
+        self.assertRegex(said, r"(get|find)Tickets? \{.*\} (at|via) n\d returns 200 \{")
+        self.assertNotIn('\\"', said)
         latest = self.here / "results/latest"
         self.assertRegex((latest / "counterexample.txt").read_text(), r"the run +the twin")
         shutil.rmtree(self.here / "tickets")

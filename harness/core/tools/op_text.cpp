@@ -12,9 +12,15 @@
 namespace faultline {
 namespace {
 
-std::string after_name(const Op& op, const std::string& words) {
-  if (OpText::is_api_call(op)) return words;  // They begin with the name of the call.
-  return printable(op.f.name()) + (words.empty() ? "" : " ") + words;
+bool names_a_call(const Value& value) {
+  return value.is_list() && value.list().size() >= 3 &&
+         std::ranges::all_of(value.list(), &Value::is_text);
+}
+
+// Only an invocation is certain, since the result of another read may be any list of texts.
+bool invokes_api_read(const Op& op) {
+  return op.f == f::kRead && op.type == OpType::invoke && names_a_call(op.value) &&
+         op.value.list()[1].text().starts_with('{');
 }
 
 std::string plain_value(const Value& value) {
@@ -61,7 +67,8 @@ std::string error_in_brackets(const Op& op) {
 
 // Other workloads have a `get` or a `watch`, too. Only a store has nothing else, and has a put that
 // returns a number or a transaction with conditions.
-OpText::OpText(const History& history) {
+OpText::OpText(const History& history)
+    : has_api_reads_(std::ranges::any_of(history, invokes_api_read)) {
   static const Symbol kPut = Symbol::of("put");
   static const Symbol kTxn = Symbol::of("txn");
   bool has_own = false;
@@ -74,9 +81,8 @@ OpText::OpText(const History& history) {
   is_of_store_ = has_own;
 }
 
-bool OpText::is_api_call(const Op& op) {
-  return op.f == kApiCall && op.value.is_list() && op.value.list().size() >= 3 &&
-         std::ranges::all_of(op.value.list(), &Value::is_text);
+bool OpText::is_api_call(const Op& op) const {
+  return (op.f == kApiCall || (has_api_reads_ && op.f == f::kRead)) && names_a_call(op.value);
 }
 
 std::string OpText::argument(const Op& invoked) const {
@@ -107,6 +113,11 @@ std::string OpText::whole(const Op& invoked, const Op* completed) const {
   if (completed == nullptr) return text + ": no end";
   if (is_of_store_ && completed->type == OpType::ok && !completed->value.is_nothing()) return text;
   return fmt::format("{}: {}{}", text, to_string(completed->type), error_in_brackets(*completed));
+}
+
+std::string OpText::after_name(const Op& op, const std::string& words) const {
+  if (is_api_call(op)) return words;  // They begin with the name of the call.
+  return printable(op.f.name()) + (words.empty() ? "" : " ") + words;
 }
 
 // Outside of a store, the value of an ok has that of the invocation in it.

@@ -14,11 +14,12 @@ namespace faultline {
 
 class OpText {
  public:
-  // Finds out from the functions and the shapes of their values whether the history is of a store.
+  // Finds out from the functions and the shapes of their values whether the history is of a store,
+  // or of an API.
   explicit OpText(const History& history);
 
   bool is_of_store() const { return is_of_store_; }
-  static bool is_api_call(const Op& op);
+  bool is_api_call(const Op& op) const;  // which may be a `read`
 
   // These return the words for the value of an invocation, and for that of its ok. They are empty
   // if there is no value.
@@ -34,9 +35,11 @@ class OpText {
   std::string whole(const Op& invoked, const Op* completed) const;
 
  private:
+  std::string after_name(const Op& op, const std::string& words) const;
   std::string with_result(const Op& invoked, const Op* completed) const;
   std::string key_of(const Op& invoked) const;
 
+  bool has_api_reads_ = false;
   bool is_of_store_ = false;
 };
 

@@ -11,6 +11,7 @@ faultline_test(core_test LABEL unit SOURCES
   marks_test.cpp
   nemesis_op_test.cpp
   once_test.cpp
+  op_text_test.cpp
   own_command_test.cpp
   point_test.cpp
   protocol/message_filter_test.cpp

@@ -84,7 +84,7 @@ std::size_t wrong_among(const std::vector<std::size_t>& witnesses, const StorySo
 std::string operation_words(const OpText& words, const Op& invoked, const Op* done,
                             const std::string& via) {
   constexpr std::size_t kMaxValue = 70;
-  if (OpText::is_api_call(invoked) && done != nullptr && !words.result(invoked, *done).empty()) {
+  if (words.is_api_call(invoked) && done != nullptr && !words.result(invoked, *done).empty()) {
     return fmt::format("{}{} returns {}", abridged(words.argument(*done), kMaxValue), via,
                        abridged(words.result(invoked, *done), kMaxValue));
   }
