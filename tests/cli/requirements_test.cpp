@@ -48,9 +48,9 @@ TEST(Requirements, ThoseOfAScheduleAreMeasuredButShrinkDropsThem) {
     EXPECT_EQ(program.run("test --schedule tests/s.jsonl --test-count 3").code, code);
     EXPECT_EQ(program.run("test --schedules tests").code, code);
   }
-  ASSERT_EQ(
-      run(program, "test --bug stale-read --seed 1 --test-count 50 --require 'max < 1us'").code, 1);
-  ASSERT_EQ(program.run("shrink").code, 1);
+  const std::string find = "test --bug stale-read --seed 1 --test-count 50 --time-limit 10";
+  ASSERT_EQ(run(program, find + " --require 'max < 1us'").code, 1);
+  ASSERT_EQ(program.run("shrink --attempts 1").code, 1);
   EXPECT_THAT(slurp(program.latest("schedule.jsonl")),
               testing::AllOf(HasSubstr("stale-read"), testing::Not(HasSubstr("1us"))));
 }

@@ -52,7 +52,8 @@ struct ShrinkTest : testing::Test {
 TEST_F(ShrinkTest, WhatIsLeftFailsAndNothingOfItCanBeLeftOut) {
   for (const char* bug : {"stale-read", "retry-applies-twice"}) {
     SCOPED_TRACE(bug);
-    find(std::string("--time-limit 10 --bug ") + bug);
+    // The failures of the first seeds are slow to retell as scenarios, which is not tested here.
+    find(std::string("--seed 51 --time-limit 10 --bug ") + bug);
     const Ended ended = program.run("shrink --output least.jsonl --attempts 5");
     ASSERT_EQ(ended.code, 1) << ended.out << ended.err;
     EXPECT_THAT(ended.out, HasSubstr("\nMinimal: "));

@@ -5,9 +5,12 @@
 
 #include <algorithm>
 #include <array>
+#include <iterator>
+#include <random>
 #include <vector>
 
 #include "harness/import/history_writer.hpp"
+#include "tests/effort.hpp"
 #include "tests/harness/import/as_in_edn.hpp"
 #include "tests/harness/import/reading.hpp"
 #include "tests/paths.hpp"
@@ -132,8 +135,11 @@ bool changes_key(const History& history) {
 }
 
 TEST_F(RecordedData, EveryHistorySurvivesBothFormats) {
+  std::vector<fs::path> tried;  // A lower effort takes a sample.
+  const std::vector<fs::path> all = files_under(data_folder());
+  std::ranges::sample(all, std::back_inserter(tried), scaled(std::ssize(all)), std::minstd_rand{});
   std::size_t files = 0;
-  for (const fs::path& file : files_under(data_folder())) {
+  for (const fs::path& file : tried) {
     auto history = read_history(file);
     if (!history) continue;  // the table of verdicts
     ++files;
