@@ -66,8 +66,11 @@ install_other_systems() {
     [ ! -e "$build/.$system" ] || continue
     [ $system = bittorrent ] || find_conda || continue
     say "installing $system ..."
-    if "$program" doctor --install --target $system --env virtual --results "$build" >>"$log" 2>&1
-    then : >"$build/.$system"; else say "the tests of $system may be skipped; see $log"; fi
+    "$program" doctor --install --target $system --env virtual --results "$build" >>"$log" 2>&1
+    case $? in
+      0 | 2) : >"$build/.$system" ;;  # With 2 only the trial failed: it can hit a bug of Consul.
+      *) say "the tests of $system may be skipped; see $log" ;;
+    esac
   done
 }
 
