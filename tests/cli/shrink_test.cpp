@@ -147,8 +147,8 @@ TEST_F(ShrinkTest, AtItsTimeLimitItKeepsTheBestSoFar) {
   EXPECT_EQ(program.run("test --schedule least.jsonl").code, 1);
 }
 
-// The bug shows late, so that the last run can be cut short before it. A run must still take far
-// less than the ten seconds that `shrink` grants it.
+// An hour goes by before the bug shows. One signal ends the search, and a second one cuts the last
+// run short before the bug.
 TEST_F(ShrinkTest, AResultThatDoesNotFailInTheEndIsUnknown) {
   program.run("test --no-swarm --time-limit 1 --nemesis none --bug follower-read");
   nlohmann::json plan{{"faultline", "schedule"}, {"version", 1}};
@@ -156,7 +156,7 @@ TEST_F(ShrinkTest, AResultThatDoesNotFailInTheEndIsUnknown) {
   stored.erase("faultline");
   plan.update(stored);
   std::string text = plan.dump() + "\n";
-  constexpr std::int64_t kBegin = 600 * 1'000'000'000LL;
+  constexpr std::int64_t kBegin = 3600 * 1'000'000'000LL;
   for (int value = 0; value < 5; ++value) {
     const std::int64_t write = kBegin + value * 1'000'000'000LL;
     text += nlohmann::json{write, 0, "invoke", "write", 7, value}.dump() + "\n";
@@ -168,11 +168,13 @@ TEST_F(ShrinkTest, AResultThatDoesNotFailInTheEndIsUnknown) {
   }
   program.write("late.jsonl", text);
   ASSERT_EQ(program.run("test --schedule late.jsonl").code, 1);
-  const Ended ended = program.shell(
-      "count() { set -- results/raft-register/2*; runs=$#; }; count; before=$runs; "
-      "\"$P\" shrink --time-limit 0.001 --output least.jsonl & shrink=$!; "
-      "while count; test $runs = $before && kill -0 $shrink; do sleep 0.01; done; "
-      "kill -TERM $shrink; wait $shrink");
+  const Ended ended = program.shell(R"sh(
+    runs() { ls -d results/raft-register/2* | wc -l; }; before=$(runs)
+    "$P" shrink --output least.jsonl >said & shrink=$!
+    stop_when() { until eval "$1"; do kill -0 $shrink || break; sleep 0.02; done; kill $shrink; }
+    stop_when 'test -s said'
+    stop_when 'test $(runs) -gt $before'
+    wait $shrink; code=$?; cat said; exit $code)sh");
   EXPECT_EQ(ended.code, 2) << ended.out << ended.err;
   EXPECT_THAT(ended.out, HasSubstr("last run linearizable did not find stale-read"));
 }
