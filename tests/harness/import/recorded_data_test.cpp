@@ -5,10 +5,9 @@
 
 #include <algorithm>
 #include <array>
-#include <iterator>
-#include <random>
 #include <vector>
 
+#include "harness/core/rng.hpp"
 #include "harness/import/history_writer.hpp"
 #include "tests/effort.hpp"
 #include "tests/harness/import/as_in_edn.hpp"
@@ -135,11 +134,10 @@ bool changes_key(const History& history) {
 }
 
 TEST_F(RecordedData, EveryHistorySurvivesBothFormats) {
-  std::vector<fs::path> tried;  // A lower effort takes a sample.
-  const std::vector<fs::path> all = files_under(data_folder());
-  std::ranges::sample(all, std::back_inserter(tried), scaled(std::ssize(all)), std::minstd_rand{});
+  Rng rng(1);
   std::size_t files = 0;
-  for (const fs::path& file : tried) {
+  for (const fs::path& file : files_under(data_folder())) {
+    if (rng.below(100) >= scaled(100U)) continue;  // A lower effort takes a sample.
     auto history = read_history(file);
     if (!history) continue;  // the table of verdicts
     ++files;
