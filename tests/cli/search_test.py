@@ -222,6 +222,8 @@ class Groups(Searches):
 
 
 class Budgets(Searches):
+    BUSY = "echo up; while sleep 0.5; do echo 1 >>log; done"
+
     def setUp(self):
         super().setUp()
         self.need_virtual_time()
@@ -231,7 +233,7 @@ class Budgets(Searches):
         return (self.here / "results/latest/history.jsonl").read_text().count("\n")
 
     def test_a_limit_on_system_calls_cuts_random_runs_which_still_replay(self):
-        self.describe(start=["sh", "-c", "echo up; while sleep 0.5; do echo 1 >>log; done"])
+        self.describe(start=["sh", "-c", self.BUSY])
         for kind in ("--walk 60", "--time-limit 60 --rate 5"):
             with self.subTest(kind):
                 whole = self.events(f"{kind} --nemesis kill")
@@ -241,14 +243,14 @@ class Budgets(Searches):
                 self.run_program("replay --from-schedule")
 
     def test_a_run_that_only_holds_threads_is_cut(self):
-        self.describe(start=["sh", "-c", "echo up; while sleep 0.5; do echo 1 >>log; done"])
+        self.describe(start=["sh", "-c", self.BUSY])
         for kind in ("--walk 10", "--time-limit 60 --rate 5"):
             with self.subTest(kind):
                 run = f"{kind} --nemesis hold"
                 self.assertLess(self.events(f"{run} --syscall-limit 500"), self.events(run) / 2)
 
     def test_a_scenario_that_is_cut_is_unknown(self):
-        self.describe(start=["sh", "-c", "echo up; while sleep 0.5; do echo 1 >>log; done"])
+        self.describe(start=["sh", "-c", self.BUSY])
         for steps in ("restart: n1, await: 2s, " * 30, "restart: n1, await: 60s, "):
             self.write("long.yaml", f"lenient: true\nsteps: [writes: 1, {steps}writes: 1]")
             test = "test long.yaml --target ./kv --env virtual"

@@ -12,7 +12,7 @@ from scratch_target import ScratchTarget, main
 
 RUNS = int(os.environ.get("FAULTLINE_TRUTH_RUNS", 3))
 BUGS = ["stale-read", "ack-before-commit", "count-before-sync"]
-os.environ.pop("FAULTLINE_NO_MESSAGES", None)
+os.environ.pop("FAULTLINE_NO_MESSAGES", None)  # ctest sets it, but these tests read the messages.
 
 
 def page_of(run):
