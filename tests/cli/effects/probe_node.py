@@ -244,10 +244,13 @@ static void receive_stream(long connection) {
 
 static void receive_datagrams(long unused) {
   for (;;) {
-    char text[2000] = "";
+    char text[2000];
     int number, sender, place, end;
     double sent;
-    recv(datagrams, text, sizeof text - 1, 0);
+    // Linux copies a long datagram before it finds the checksum wrong, and then waits for the next
+    // one. So what lies behind the returned size is not to be read.
+    const ssize_t size = recv(datagrams, text, sizeof text - 1, 0);
+    text[size > 0 ? size : 0] = 0;
     if (sscanf(text, "look %d %d %d %lf%n", &number, &sender, &place, &sent, &end) == 4 &&
         strspn(text + end, " ") == kPadding) {
       LOG("datagram", ", \"latency\": %f, \"look\": %d, \"sender\": \"n%d\", \"place\": %d",
