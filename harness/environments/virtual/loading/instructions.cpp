@@ -287,8 +287,8 @@ bool is_meant(Code code, Unrepeatable& found) {
 // A byte such as 0x0f is so frequent that memchr() would return after a few bytes each time.
 std::vector<std::size_t> find_pairs(Code code, std::uint8_t first,
                                     std::initializer_list<std::uint8_t> seconds) {
-  constexpr std::size_t kMaxSeconds = 4;
-  assert(seconds.size() > 0 && seconds.size() <= kMaxSeconds);
+  constexpr std::size_t kMaxSecondBytes = 4;
+  assert(seconds.size() > 0 && seconds.size() <= kMaxSecondBytes);
   const auto repeated = [](std::uint8_t byte) { return _mm_set1_epi8(static_cast<char>(byte)); };
   const auto second = [&](std::size_t i) { return repeated(seconds.begin()[i % seconds.size()]); };
   const __m128i a = second(0);
