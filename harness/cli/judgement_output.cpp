@@ -4,10 +4,10 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
-#include <cstdlib>
 #include <fstream>
 #include <nlohmann/json.hpp>
 
+#include "harness/core/tools/environment_switch.hpp"
 #include "harness/core/tools/own_command.hpp"
 #include "harness/core/tools/utf8.hpp"
 #include "harness/plan/environment_traits.hpp"
@@ -192,8 +192,7 @@ void add_verbose_option(Command& command) {
 }
 
 bool is_verbose() {
-  const char* const variable = std::getenv("FAULTLINE_VERBOSE");
-  return verbose_flag() || (variable != nullptr && *variable != '\0' && *variable != '0');
+  return verbose_flag() || is_switched_on("FAULTLINE_VERBOSE");
 }
 
 void print_avoided(const TestPlan& plan) {

@@ -20,6 +20,7 @@
 #include "harness/core/hold.hpp"
 #include "harness/core/point.hpp"
 #include "harness/core/tested_command.hpp"
+#include "harness/core/tools/environment_switch.hpp"
 #include "harness/core/tools/interruption.hpp"
 #include "harness/environments/virtual/virtual_environment.hpp"
 #include "harness/environments/virtual/virtual_run.hpp"
@@ -166,10 +167,10 @@ Result<void> record_virtually(const TestPlan& plan, const std::string& directory
           std::ranges::count(plan.nemeses, kPointNemesis) > 0 || !plan.first_strike.empty(),
       .installed = installed,
       .trace = plan.trace,
-      .calls = std::getenv("FAULTLINE_CALLS") != nullptr,
-      .answers_inside = std::getenv("FAULTLINE_NO_ANSWERS") == nullptr,
+      .calls = is_switched_on("FAULTLINE_CALLS"),
+      .answers_inside = !is_switched_on("FAULTLINE_NO_ANSWERS"),
       .has_shortcuts = plan.lean,
-      .takes_shortcuts = std::getenv("FAULTLINE_NO_SHORTCUTS") == nullptr,
+      .takes_shortcuts = !is_switched_on("FAULTLINE_NO_SHORTCUTS"),
       .stop_at = virtual_stop(),
       .stopped =
           [&](pid_t guardian) {

@@ -3,12 +3,12 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cstdlib>
 #include <set>
 #include <utility>
 
 #include "harness/cli/shrink/shrink_job.hpp"
 #include "harness/core/errors.hpp"
+#include "harness/core/tools/environment_switch.hpp"
 #include "harness/core/tools/interruption.hpp"
 #include "harness/core/tools/own_command.hpp"
 #include "harness/core/tools/utf8.hpp"
@@ -51,8 +51,7 @@ CampaignShrinking::CampaignShrinking(const CampaignOptions& options, std::size_t
     : options_(options), jobs_(jobs), time_(time), cpu_(cpu) {}
 
 bool CampaignShrinking::is_off() const {
-  const char* const variable = std::getenv("FAULTLINE_NO_SHRINK");
-  return options_.no_shrink || (variable != nullptr && *variable != '\0');
+  return options_.no_shrink || is_switched_on("FAULTLINE_NO_SHRINK");
 }
 
 Duration CampaignShrinking::time_left(double cpu_seconds) const {

@@ -2,6 +2,7 @@ faultline_test(core_test LABEL unit SOURCES
   all_of_test.cpp
   base64_test.cpp
   context_test.cpp
+  environment_switch_test.cpp
   exit_status_test.cpp
   fault_text_test.cpp
   faults/cluster_state_test.cpp
