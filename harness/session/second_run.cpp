@@ -2,7 +2,6 @@
 
 #include <fmt/format.h>
 
-#include <cstdlib>
 #include <optional>
 #include <stdexcept>
 #include <string_view>
@@ -10,6 +9,7 @@
 #include "harness/core/cluster_secrets.hpp"
 #include "harness/core/errors.hpp"
 #include "harness/core/nemesis_op.hpp"
+#include "harness/core/tools/environment_switch.hpp"
 #include "harness/core/tools/interruption.hpp"
 #include "harness/environments/sim/trace.hpp"
 #include "harness/recordings/schedule_file.hpp"
@@ -33,11 +33,6 @@ bool has_same_history(const RunDirectory& first, const RunDirectory& second, boo
                        : now.text() == before.text();
 }
 
-bool is_turned_off() {
-  const char* const variable = std::getenv("FAULTLINE_NO_MESSAGES");
-  return variable != nullptr && *variable != '\0';
-}
-
 }  // namespace
 
 void repeat_with_trace(const RunDirectory& run, TestPlan plan, const Schedule* schedule,
@@ -58,14 +53,15 @@ void repeat_with_trace(const RunDirectory& run, TestPlan plan, const Schedule* s
 }
 
 void add_messages_to_report(const StoredRun& done, const TestPlan& plan) {
-  constexpr double kMaxSeconds = 30;
-  const Judgement& judgement = done.judgement;
+  constexpr double kMaxCpuSeconds = 30;
   constexpr std::size_t kMaxEvents = 100'000;
+  if (is_switched_on("FAULTLINE_NO_MESSAGES")) return;
+  const Judgement& judgement = done.judgement;
   if (judgement.report.verdict != Verdict::invalid || !judgement.unsaved.empty() ||
-      !plan.is_in_virtual_time() || has_trace(done.run) || interrupted() || is_turned_off())
+      !plan.is_in_virtual_time() || has_trace(done.run) || interrupted())
     return;
   std::error_code ignored;
-  if (done.wall_seconds > kMaxSeconds || judgement.events > kMaxEvents ||
+  if (done.cpu_seconds > kMaxCpuSeconds || judgement.events > kMaxEvents ||
       exists(done.run.file(kSecretsFile), ignored))
     return;
   try {

@@ -30,6 +30,7 @@
 #include "harness/recordings/version.hpp"
 #include "harness/registry/registry.hpp"
 #include "harness/session/checkpoints.hpp"
+#include "harness/session/cpu_time.hpp"
 #include "harness/session/halt.hpp"
 #include "harness/session/installed_before.hpp"
 #include "harness/session/kept_data.hpp"
@@ -306,13 +307,15 @@ RecordedHistory read_history(const RunDirectory& run) {
 StoredRun run_stored(const TestPlan& plan, const std::string& results, const Schedule* schedule,
                      const RunStart& start) {
   const auto begin = std::chrono::steady_clock::now();
+  const Duration cpu_before = cpu_time();
   RunDirectory run = begin_run(plan, results, schedule, start);
   const Tally tally = record_into(run, plan, schedule);
   CheckProgress progress;
   Judgement judgement = require(judge(plan, run, read_history(run), progress.watch()));
   progress.clear();
   const std::chrono::duration<double> wall = std::chrono::steady_clock::now() - begin;
-  return {std::move(run), std::move(judgement), tally, wall.count()};
+  return {std::move(run), std::move(judgement), tally, wall.count(),
+          to_seconds(cpu_time() - cpu_before)};
 }
 
 RunInMemory run_in_memory(const TestPlan& plan, const Schedule* schedule) {

@@ -28,6 +28,7 @@ struct StoredRun {
   Judgement judgement;
   Tally tally;
   double wall_seconds = 0;  // of it all
+  double cpu_seconds = 0;   // with that of all nodes and clients
 };
 
 struct RunStart {

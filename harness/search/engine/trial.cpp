@@ -31,7 +31,7 @@ void TrialOutcome::rethrow() const {
 StoredRun TrialOutcome::stored() && {
   rethrow();
   return {require(RunDirectory::open("", directory)), std::move(judgement), std::move(tally),
-          wall_seconds};
+          wall_seconds, cpu_seconds};
 }
 
 void TrialOutcome::discard() {
