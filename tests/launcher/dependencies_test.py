@@ -170,6 +170,17 @@ class Dependencies(unittest.TestCase):
         self.assertIn("program doctor --install /", log.read_text())
         self.assertIn("--target consul", log.read_text())
 
+    def test_a_system_is_installed_again_unless_only_its_trial_has_failed(self) -> None:
+        for name in ("sudo", "apt-get", "ctest"):
+            self.fake(name)
+        self.fake("mktemp", f"echo {self.here}/results")
+        ends = "\\ncase $* in *consul*) exit 2 ;; *ipfs*) exit 255 ;; esac"
+        self.fake("mamba", CONDA.replace("bin/$5", "bin/faultline")
+                  .replace('$PATH"\\n', f'$PATH"{ends}\\n'))
+        installed = [re.findall(r"installing (bittorrent|consul|ipfs)",
+                                self.launch("selftest --all", 0)) for _ in range(2)]
+        self.assertEqual(installed, [["bittorrent", "consul", "ipfs"], ["ipfs"]])
+
     def test_it_does_not_remove_packages(self) -> None:
         self.fake("sudo")
         self.fake("apt-get", "echo 'Remv libboost1.74-dev [1.74]'")
