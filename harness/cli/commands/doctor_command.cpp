@@ -225,7 +225,8 @@ Json keep_finding(TestPlan plan, const std::filesystem::path& logs, const Doctor
                (logs / plan.environment / doctor::kTrialCallsFile).string(), error.what());
   }
   if (!run) return Json::object();
-  const auto& [directory, judgement, tally, seconds] = run->stored;
+  const RunDirectory& directory = run->stored.run;
+  const Judgement& judgement = run->stored.judgement;
   const std::string path = directory.path().string();
   const std::string repeat = own_command("test " + shell_word(directory.file(kScenarioFile)));
   if (!options.json) {
