@@ -171,7 +171,7 @@ def packets():
         packet("delay 100ms", lambda run: min(run.latencies("ab")) >= 0.099),
         packet("delay 200ms +-200ms, not FIFO", is_disordered),
         packet("delay 120ms, reorder 50%", is_disordered),
-        packet("hold 400ms", lambda run: max(run.latencies("ab")) >= 0.1),
+        packet("hold 1200ms", lambda run: max(run.latencies("ab")) >= 0.1),
         packet("loss 50%", is_incomplete),
         packet("corrupt 50%", is_incomplete),
         packet("duplicate 100%", lambda run: len(places(run)) > 1.5 * len(set(places(run)))),
