@@ -4,11 +4,12 @@
 
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/executor_work_guard.hpp>
-#include <cstdlib>
 #include <exception>
 #include <stdexcept>
 #include <system_error>
 #include <utility>
+
+#include "harness/core/tools/environment_switch.hpp"
 
 namespace faultline::sim {
 namespace {
@@ -25,7 +26,7 @@ SimEnvironment::SimEnvironment(int nodes, const LinkBehaviour& behaviour, const 
       rng_(rng),
       wants_trace_(trace),
       // tests/bench/explanations.py asks for this.
-      witness_(nodes, std::getenv("FAULTLINE_PRINT_BREACHES") == nullptr ? nullptr : &clock_),
+      witness_(nodes, is_switched_on("FAULTLINE_PRINT_BREACHES") ? &clock_ : nullptr),
       network_(nodes, behaviour, rng.split("network")),
       points_(std::make_unique<Points>(clock_)) {
   Outlet& outlet = *this;
