@@ -1,6 +1,7 @@
 # This is invalid with v1.7.3; see "A learner confirms a deposed leader" in README.md.
 about: A leader has been deposed, and only a learner tells it that it still leads
 target: raft-go
+versions: 1.7.3
 env: virtual
 nodes: 4
 set: {reads: verify}
