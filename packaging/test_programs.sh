@@ -117,10 +117,10 @@ prepare_cost() {
   install_optional $absent || die 254 "bench cost needs perf and Python; $obstacle"
 }
 
-# `selftest --releases` builds releases with Go, Maven and pip. Their targets name other packages.
+# `selftest --releases` builds releases with Go, Maven and pip. ZooKeeper's client needs kazoo.
 prepare_releases() {
   : >"$log"
-  install_optional python3 python3-venv ca-certificates \
+  install_optional python3 python3-venv python3-kazoo ca-certificates \
     $(command -v go >/dev/null || echo golang-go) $(command -v mvn >/dev/null || echo maven) ||
     die 254 "$obstacle"
 }
