@@ -41,7 +41,14 @@ TEST(Rejudging, JudgesOnAThreadOfItsOwn) {
   const auto monitor = rejudge(make_unique_ids());
   monitor->start();
   for (const Op& op : ids(200, true)) monitor->see(op);
-  while (!monitor->violated()) std::this_thread::sleep_for(std::chrono::milliseconds(1));
+  // The thread may have judged just before the violation, and waits for half as many events again.
+  HistoryBuilder later;
+  for (int id = 201; id <= 300; ++id) later.invoke(0, "generate").ok(0, "generate", id);
+  for (const Op& op : History(later)) monitor->see(op);
+  const auto deadline = std::chrono::steady_clock::now() + std::chrono::minutes(1);
+  while (!monitor->violated() && std::chrono::steady_clock::now() < deadline)
+    std::this_thread::sleep_for(std::chrono::milliseconds(1));
+  EXPECT_TRUE(monitor->violated());
 }
 
 // Adds up the sizes of the histories that it is given.
