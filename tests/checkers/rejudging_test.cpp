@@ -41,7 +41,8 @@ TEST(Rejudging, JudgesOnAThreadOfItsOwn) {
   const auto monitor = rejudge(make_unique_ids());
   monitor->start();
   for (const Op& op : ids(200, true)) monitor->see(op);
-  // The thread may have judged just before the violation, and waits for half as many events again.
+  // The thread may have judged just before the violation. It judges again only when the history
+  // has grown by half, so the history must go on.
   HistoryBuilder later;
   for (int id = 201; id <= 300; ++id) later.invoke(0, "generate").ok(0, "generate", id);
   for (const Op& op : History(later)) monitor->see(op);

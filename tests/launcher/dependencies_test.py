@@ -174,6 +174,7 @@ class Dependencies(unittest.TestCase):
         for name in ("sudo", "apt-get", "ctest"):
             self.fake(name)
         self.fake("mktemp", f"echo {self.here}/results")
+        # The stand-in for faultline fails the trial of Consul, and the installation of IPFS.
         ends = "\\ncase $* in *consul*) exit 2 ;; *ipfs*) exit 255 ;; esac"
         self.fake("mamba", CONDA.replace("bin/$5", "bin/faultline")
                   .replace('$PATH"\\n', f'$PATH"{ends}\\n'))

@@ -247,8 +247,8 @@ static void receive_datagrams(long unused) {
     char text[2000];
     int number, sender, place, end;
     double sent;
-    // Linux copies a long datagram before it finds the checksum wrong, and then waits for the next
-    // one. So what lies behind the returned size is not to be read.
+    // Linux may copy a corrupted datagram into the buffer, drop it, and return a shorter one. So
+    // the text must end at the returned size.
     const ssize_t size = recv(datagrams, text, sizeof text - 1, 0);
     text[size > 0 ? size : 0] = 0;
     if (sscanf(text, "look %d %d %d %lf%n", &number, &sender, &place, &sent, &end) == 4 &&
