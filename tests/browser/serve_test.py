@@ -150,8 +150,9 @@ class OneRun(ServeTest):
                              downloadPath=str(folder))
         self.browser.driver.find_element("link text", "All as zip").click()
         end = time.monotonic() + 60
-        while not list(folder.glob("*.zip")):
-            self.assertLess(time.monotonic(), end, "nothing was downloaded")
+        # Chromium reserves the name with an empty file, and then moves the download there.
+        while not any(map(zipfile.is_zipfile, folder.glob("*.zip"))):
+            self.assertLess(time.monotonic(), end, "no zip file was downloaded")
             time.sleep(0.05)
         with zipfile.ZipFile(next(folder.glob("*.zip"))) as packed:
             self.assertIsNone(packed.testzip())
