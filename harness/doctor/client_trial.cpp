@@ -90,15 +90,19 @@ Task<Op> ClientTrial::call(Op op) {
   co_return done;
 }
 
-// Returns the first outcome that is accepted, or else the last one in time.
+// Returns the first outcome that is accepted, or else the last one in time. Once an attempt has had
+// an unknown outcome, the operation may have taken effect, so it is undone before each repetition.
 Task<Op> ClientTrial::insist(Op op, Accepts accepts) {
   Clock& clock = parts_.environment->clock();
   const Time deadline = clock.now() + std::exchange(patience_, limits_.usual);
   Op done = co_await call(op);
   do_clients_answer_ &= has_succeeded(done) || clock.now() < deadline;  // Otherwise they hang.
+  std::optional<Op> undoing;
   while (!accepts(done) && clock.now() < deadline && can_go_on()) {
+    if (done.type == OpType::info) undoing = undoing_of(op);
     co_await sleep_until(clock, clock.now() + kRetryInterval);
     if (!served_since_) co_await turn_to_other_node();
+    if (undoing) co_await call(*undoing);
     done = co_await call(op);
   }
   co_return done;

@@ -43,6 +43,12 @@ std::vector<Op> sample_operations(std::string_view object, std::int64_t key, boo
   return ops;
 }
 
+std::optional<Op> undoing_of(const Op& sample) {
+  if (sample.f == f::kCas) return invocation(f::kWrite, sample.value.items().front(), sample.key);
+  if (sample.f == f::kDequeue) return invocation(f::kEnqueue, 1, sample.key);
+  return std::nullopt;
+}
+
 std::string missing_in_answer(std::string_view object, const Op& done, const Value& written,
                               NodeId asked) {
   const Symbol f = done.f;

@@ -17,6 +17,9 @@ namespace faultline::doctor {
 // one finds something. `appends`: transactions append to lists, and do not write registers.
 std::vector<Op> sample_operations(std::string_view object, std::int64_t key, bool appends);
 
+// Returns the operation that undoes a sample, if the sample cannot succeed twice in a row.
+std::optional<Op> undoing_of(const Op& sample);
+
 // Returns what an answer lacks after the samples before it, or an empty text. `written` is the
 // value that a register must have.
 std::string missing_in_answer(std::string_view object, const Op& done, const Value& written,

@@ -18,6 +18,23 @@ for op in map(json.loads, sys.stdin):
     file.write_text(json.dumps(held))
     print(json.dumps({"type": "ok"} | ({"value": held} if op["f"] == "read" else {})), flush=True)
 """
+# Its first cas and its first dequeue take effect, but their answers are lost.
+LOSES_ANSWERS = """import json, pathlib, sys
+for op in map(json.loads, sys.stdin):
+    f, file = op["f"], pathlib.Path(sys.argv[1]) / f"key-{op['key']}"
+    held = json.loads(file.read_text()) if file.exists() else None
+    answer = {"type": "ok"} | ({"value": held} if f in ("read", "dequeue") else {})
+    if f in ("write", "enqueue"): held = op["value"]
+    elif f == "cas" and held != op["value"][0]: answer = {"type": "fail", "error": "mismatch"}
+    elif f == "cas": held = op["value"][1]
+    elif f == "dequeue" and held is None: answer = {"type": "fail", "error": "empty"}
+    elif f == "dequeue": held = None
+    file.write_text(json.dumps(held))
+    if f in ("cas", "dequeue") and not file.with_name(f).exists():
+        file.with_name(f).touch()
+        answer = {"type": "info", "error": "timeout"}
+    print(json.dumps(answer), flush=True)
+"""
 # Each log has the lines that explain the failure, and then others that hide them.
 CAUSES = {
     "java": ['Exception in thread "main" java.lang.IllegalStateException: no start',
@@ -64,6 +81,14 @@ class Trial(ScratchTarget):
         self.describe(client=["python3", "{target}/client.py", str(self.here)],
                       workloads=["register", "set"])
         self.assertEqual(self.steps()["set read"]["detail"], "ok: [1]")
+
+    def test_a_lost_answer_is_not_held_against_the_client(self) -> None:
+        self.write("kv/client.py", LOSES_ANSWERS)
+        self.describe(client=["python3", "{target}/client.py", str(self.here)],
+                      workloads=["register", "queue"])
+        steps = self.steps()
+        self.assertEqual(steps["register read again"]["detail"], "ok: 2")
+        self.assertEqual(steps["queue dequeue"]["detail"], "ok: 1")
 
     def test_logs_and_transactions_that_only_append_are_tried(self) -> None:
         client = """while read -r op; do case $op in
