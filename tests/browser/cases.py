@@ -30,6 +30,14 @@ class BrowserTest(unittest.TestCase):
                             "(each) => [...each.children].map((part) => part.innerText.trim()))",
                             selector))
 
+    def copy_command(self):
+        """The button says "Copied" only for a moment, so its labels are recorded."""
+        button = self.browser.find(".command button")
+        self.js("const button = arguments[0]; window.labels = []; new MutationObserver("
+                "() => labels.push(button.textContent)).observe(button, {childList: true})", button)
+        button.click()
+        self.browser.until("labels.includes('Copied')")
+
     def assert_no_sideways_scrolling(self):
         widths = self.js("const {scrollWidth, clientWidth} = document.documentElement;"
                          "return [scrollWidth, clientWidth]")

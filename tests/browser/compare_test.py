@@ -30,7 +30,7 @@ class Compare(ServeTest):
   const ask = window.fetch;
   let times = 0;
   window.fetch = async (...words) => {
-    if (++times <= 2) return new Response('busy', {status: 503});
+    if (++times <= 2 || !window.isFree) return new Response('busy', {status: 503});
     const both = await (await ask(...words)).json();
     both.b.history.read = 3e6;
     both.b.history.size = 5e6;
@@ -46,6 +46,7 @@ class Compare(ServeTest):
             self.browser.open(self.server + f"/compare?a={invalid().id}&b={valid().id}")
             self.browser.until("document.querySelector('#trouble:not([hidden])')")
             self.assertIn("busy", self.text("#trouble"))
+            self.js("window.isFree = true")
             self.browser.until("document.querySelector('#faults *')")
             self.assertEqual(self.text("#trouble"), "")
             self.assertIn("Of b's history the first 3.00 MB of 5.00 MB are counted.",

@@ -86,5 +86,6 @@ class Live(ServeTest):
         self.assertIn("unknown", self.text("#verdict").lower(), "it was cut short")
         self.assertTrue(self.js("return window.sameDocument"))
         self.browser.keep("serve-live-ended-1280")
+        child.wait(timeout=60)  # The report is written after the verdict.
         self.browser.find("#ended a").click()
         self.browser.until("window.faultline && faultline.ready")

@@ -121,8 +121,7 @@ class Top(InvalidRun):
         self.assertIn(" shrink ", self.text("#about-commands"))
 
     def test_copies_the_command(self):
-        self.browser.find(".command button").click()
-        self.browser.until("document.querySelector('.command button').textContent === 'Copied'")
+        self.copy_command()
         field = self.browser.find("#logs input")
         field.send_keys(Keys.CONTROL, "v")
         self.assertEqual(field.get_attribute("value"), self.made.json("results.json")["repeat"])
@@ -223,7 +222,9 @@ class Rest(InvalidRun):
         word = log[len(log) // 2].split()[-1]
         hits = [line for line in log if word.lower() in line.lower()]
         self.browser.find("#logs input").send_keys(word)
-        self.browser.until("document.querySelector('#logs mark')")
+        # The page may first show the hits for the beginning of the word.
+        self.browser.until("document.querySelector('#logs mark')?.textContent.toLowerCase()"
+                           " === arguments[0]", word.lower())
         lines = self.browser.find("#logs details pre").text.splitlines()
         self.assertEqual([line.split(maxsplit=1)[1] for line in lines], hits)
         self.browser.find("#logs input").clear()

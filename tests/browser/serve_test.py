@@ -13,6 +13,7 @@ class List(ServeTest):
     def setUp(self):
         super().setUp()
         self.open("/", "#rows tr")
+        self.browser.until("!state.loading")  # The campaigns come last, and move the rows down.
 
     def rows(self):
         rows = self.js("return [...document.querySelectorAll('#rows tr')]"
@@ -44,6 +45,7 @@ class List(ServeTest):
             "return [...document.querySelectorAll('#rows code')].map((code) => code.textContent)"))
 
     def test_numbers_stay_whole_beside_long_texts(self):
+        self.browser.until("!state.loading && (state.loading = true)")  # This stops the refresh.
         self.js("for (const run of state.runs) Object.assign(run, {ops: 1234567,"
                 " nemeses: Array(9).fill('partition-clients'),"
                 " reason: 'a later read '.repeat(20)}); draw()")
@@ -128,8 +130,7 @@ class OneRun(ServeTest):
         self.assertEqual(self.js("return faultline.trouble"), [])
         self.assertEqual(self.text("#sentence"), invalid().json("results.json")["reason"])
         self.assertEqual(self.js("return faultline.history.ops.count"), len(invalid().ops))
-        self.browser.find(".command button").click()
-        self.browser.until("document.querySelector('.command button').textContent === 'Copied'")
+        self.copy_command()
 
     def test_files_are_listed_and_can_be_read(self):
         self.open(f"/runs/{invalid().id}/files", "#files td")
