@@ -19,7 +19,9 @@ cmake_minimum_required(VERSION 4.4)
 project(slow NONE)
 foreach(step 1 2 3)
   add_custom_command(OUTPUT step${step} DEPENDS ${CMAKE_SOURCE_DIR}/harness/words ${previous}
-    COMMAND sh -c "echo >>${CMAKE_SOURCE_DIR}/steps; sleep 1; touch step${step}" VERBATIM)
+    COMMAND timeout --foreground 90 sh -c "echo >>${CMAKE_SOURCE_DIR}/steps; sleep 1; \
+      while test -e ${CMAKE_SOURCE_DIR}/hold${step}; do sleep 0.1; done; touch step${step}"
+    VERBATIM)
   set(previous step${step})
 endforeach()
 add_custom_target(faultline DEPENDS step3
@@ -60,13 +62,15 @@ code=0
 ./faultline selftest --sanitized >out 2>&1 || code=$?
 [ "$code" = 1 ] || fail "a sanitized test that fails ended with $code"
 
+touch hold1 hold2  # These steps last until their files are removed.
 ./faultline test >out 2>err &
 launcher=$!
 until [ -s steps ]; do sleep 0.1; done  # the first step has begun
 kill -9 $launcher
 wait $launcher || true
-sleep 4
-[ "$(wc -l <steps)" -lt 3 ] || fail "the build went on without the launcher"
+rm hold1
+flock -w 60 build/.lock true || fail "the build went on without the launcher"
+rm hold2
 
 [ "$(./faultline a b 2>err)" = 'one: a b' ] || fail "it did not become the program: $(cat err)"
 grep -q 'waiting for another build' err && fail "the killed build still has the lock"
