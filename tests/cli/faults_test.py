@@ -23,7 +23,7 @@ how=$1
 case $how in
   wrapped) sh "$0" slow; exit 9 ;;
   hidden) sh "$0" late-segfault; exit 9 ;;
-  late-segfault) trap 'sleep 0.3; kill -SEGV $$' TERM ;;
+  late-segfault) trap 'while kill -0 $PPID; do sleep 0.1; done; kill -SEGV $$' TERM ;;
   slow) trap 'sleep 0.3; echo "said goodbye"; exit 0' TERM ;;
   java) trap 'exit 143' TERM ;;
   deaf) trap '' TERM ;;

@@ -253,6 +253,12 @@ class Operations(Models):
         self.assertIn("torn", self.check(2))
 
 
+# The answer fills one read of Faultline, so the next line of the same write stays in the pipe.
+STRAY_LINE_IN_PIPE = r"""exec /usr/bin/python3 -Sc 'import fcntl, os
+fcntl.fcntl(1, fcntl.F_SETPIPE_SZ, 1 << 18)
+while input(): os.write(1, b"[0]".ljust(65535) + b"\n[0]\n")'"""
+
+
 class Failures(Models):
     def test_make_the_verdict_unknown(self):
         self.record(STALE)
@@ -266,7 +272,7 @@ class Failures(Models):
             first + "while read line; do echo '[100000000000000000001]'; done": "fit 64 bits",
             first + "while read line; do echo '[7]'; done": "lists read as a read",
             first + r"while read line; do printf '[0]\n[0]\n'; done": "nobody asked for",
-            first + "while read line; do echo '[0]'; echo '[0]'; done": "nobody asked for",
+            first + STRAY_LINE_IN_PIPE: "nobody asked for",
         }.items():
             with self.subTest(script):
                 self.write("model.py", "#!/bin/sh\n" + script)
