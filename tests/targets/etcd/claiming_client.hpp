@@ -36,7 +36,8 @@ class ClaimingClientTest : public ::testing::Test {
   }
 
   // Shortens the time-out of an op, for tests that wait for it. Call it before the first op.
-  void time_out_soon() { terms.timeout = 900 * kMillisecond; }
+  // The last quarter of this time is for revoking the lease, and must outlast a stall.
+  void time_out_soon() { terms.timeout = 6 * kSecond; }
 
   Op invoke(Op op) {
     if (!client) client = make_(environment, 0, options, terms);

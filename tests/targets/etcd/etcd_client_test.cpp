@@ -182,12 +182,13 @@ const char* const kReadsOne =
     R"({"header":{"revision":"1"},"kvs":[{"key":"azc=","value":"MQ=="}]})";
 
 TEST_F(EtcdClientTest, ALateAnswerIsNotTakenForTheNext) {
-  // The first answer, of a read that saw 1, comes while the second read waits for its own.
+  // The first answer, of a read that saw 1, comes after the second read was sent. On the same
+  // connection, the server would give it before the second answer.
   int asked = 0;
   serve(0, [&asked](const auto&) {
     const bool first = ++asked == 1;
     Reply reply = respond(200, first ? kReadsOne : kDone);
-    reply.delay = first ? 600 * kMillisecond : 250 * kMillisecond;
+    reply.delay = first ? 600 * kMillisecond : 0;
     return reply;
   });
   options.op_timeout = 500 * kMillisecond;

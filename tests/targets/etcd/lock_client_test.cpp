@@ -69,7 +69,7 @@ TEST_F(LockClientTest, WhoGivesUpWaitingIsSureOnlyWhenHisLeaseIsRevoked) {
 }
 
 TEST_F(LockClientTest, WithoutALeaseNothingHappens) {
-  time_out_soon();
+  terms.timeout = 900 * kMillisecond;
   replies["/v3/lease/grant"] = respond(503, R"({"error":"etcdserver: request timed out"})");
   EXPECT_EQ(invoke(kAcquireOp), completion(kAcquireOp, OpType::fail, Symbol::of("no-lease")));
   EXPECT_EQ(asked().find("lock"), std::string::npos);

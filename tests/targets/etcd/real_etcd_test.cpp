@@ -104,6 +104,7 @@ const Op kReleaseOp = invocation(Symbol::of("release"), {}, 7);
 
 TEST_F(RealEtcd, ALockHasOneHolderAndGrowingTokens) {
   options.object = "lock";
+  options.locks.timeout = 8 * kSecond;  // A quarter of it must suffice to revoke a lease.
   const Result<void> started = start_cluster(1);
   ASSERT_TRUE(started) << started.error().message;
   const std::unique_ptr<Client> a = target->connect(*environment, 0, 0);
@@ -239,6 +240,7 @@ TEST_F(RealEtcd, AWatcherThatComesTooLateIsToldSo) {
 
 TEST_F(RealEtcd, AnElectionHasOneLeaderAtATime) {
   options.object = "election";
+  options.locks.timeout = 8 * kSecond;  // A quarter of it must suffice to revoke a lease.
   const Result<void> started = start_cluster(1);
   ASSERT_TRUE(started) << started.error().message;
   const std::unique_ptr<Client> a = target->connect(*environment, 0, 0);

@@ -1,6 +1,7 @@
 #include "targets/etcd/watch_client.hpp"
 
 #include <fmt/format.h>
+#include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include <deque>
@@ -83,7 +84,7 @@ Reply chunk(const std::string& lines) {
 }
 
 TEST_F(WatchClientTest, StaysAtASilentNodeOnlyIfToldTo) {
-  options.op_timeout = 700 * kMillisecond;
+  options.op_timeout = 3 * kSecond;  // A client leaves a silent node after half a second.
   for (const Silent silent : {Silent::stay, Silent::leave}) {
     client = make_watch_client(environment, 0, options, silent);
     asked_from.clear();
@@ -92,7 +93,7 @@ TEST_F(WatchClientTest, StaysAtASilentNodeOnlyIfToldTo) {
     watch();
     newest = 9;
     EXPECT_EQ(watch().error, kTimeout);
-    EXPECT_EQ(asked_from, silent == Silent::stay ? "8" : "89");
+    EXPECT_THAT(asked_from, testing::MatchesRegex(silent == Silent::stay ? "8" : "89+"));
   }
 }
 

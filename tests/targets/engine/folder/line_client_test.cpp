@@ -7,6 +7,7 @@
 
 #include <chrono>
 #include <filesystem>
+#include <functional>
 #include <thread>
 #include <vector>
 
@@ -324,9 +325,9 @@ TEST_F(LineClientTest, AProgramMayTakeItsTimeToStart) {
 
 TEST_F(LineClientTest, AProgramThatNeverStartsEndsTheRun) {
   options_.begin = kSecond / 10;
-  options_.first_answer->silence = kSecond / 2;
   connect("sleep 99");
   EXPECT_EQ(ask(kWrite).error.name(), "did not read its standard input within 0.1 s");
+  options_.first_answer->silence = kSecond / 2;
   EXPECT_THROW(
       {
         for (int i = 0; i < 10; ++i) ask(kWrite);
@@ -343,12 +344,26 @@ TEST_F(LineClientTest, AnOpFailsIfThereIsNoSuchProgram) {
 
 // The cluster is not to blame for the time that a client takes to start.
 TEST_F(LineClientTest, TellsSinceWhenTheClusterWasAsked) {
-  connect(R"(sleep 0.5; while read q; do sleep 0.2; echo '{"type":"ok"}'; done)");
-  const auto now = [&] { return run_.environment().clock().now(); };
-  const Time begun = now();
+  const std::string has_read = run_.path("has-read").string();
+  const std::string may_answer = run_.path("may-answer").string();
+  connect("sleep 0.5; while read q; do : >" + has_read + "; until [ -d " + may_answer +
+          R"( ]; do sleep 0.01; done; echo '{"type":"ok"}'; done)");
+  // The clock runs its calls in order, so the client sees the read before the answer is allowed.
+  Clock& clock = run_.environment().clock();
+  Time allowed = 0;
+  const auto allow_answer = [&] {
+    allowed = clock.now();
+    std::filesystem::create_directory(may_answer);
+  };
+  const std::function<void()> look = [&] {
+    clock.call_at(clock.now() + kSecond / 50,
+                  std::filesystem::exists(has_read) ? allow_answer : look);
+  };
+  look();
+  const Time begun = clock.now();
   const Time asked = ask(kWrite).time;
   EXPECT_GE(asked, begun + kSecond / 2);
-  EXPECT_LE(asked, now() - kSecond / 5 + kSecond / 50);
+  EXPECT_LE(asked, allowed) << "it is the time of the question, not of the answer";
   EXPECT_EQ(ask(kWrite).time, kWrite.time) << "at once";
 }
 

@@ -50,7 +50,8 @@ std::string server(const std::string& address) {
 TEST_F(StartingTest, AServerOnAnotherPortIsToldWithWhatWasAsked) {
   options_.start_timeout = 2 * kSecond;
   EXPECT_THAT(start(server("0.0.0.0"), R"({"http": "http://{address}:7000/status"})"),
-              AllOf(HasSubstr("store: n1 is not up after 2 s: http://10.99.0.1:7000/status: "
+              AllOf(testing::ContainsRegex("store: n1 is not up after [2-4] s: http"),  // measured
+                    HasSubstr(" s: http://10.99.0.1:7000/status: "
                               "Connection refused; it listens on port 7001; its log ends:"),
                     HasSubstr("hello")));
 }
