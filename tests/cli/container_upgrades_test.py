@@ -154,7 +154,8 @@ class Upgrades(unittest.TestCase):
                                ("upgrade", ["n1", "2"]), end=1000 * SECOND)
         enter = ["nsenter", f"--net=/proc/{self.daemon.process.pid}/ns/net"]
         run = subprocess.Popen([*enter, *command], env=self.daemon.environment,
-                               cwd=self.daemon.directory, stdout=subprocess.DEVNULL)
+                               cwd=self.daemon.directory, stdout=subprocess.DEVNULL,
+                               stderr=subprocess.PIPE, text=True)
         self.addCleanup(run.kill)
         while '"info","upgrade"' not in self.stored("history.jsonl"):
             self.assertIsNone(run.poll())
@@ -170,10 +171,8 @@ class Upgrades(unittest.TestCase):
                                 "list", "tables")
         self.assertIn("faultline", rules.stdout)
         run.send_signal(signal.SIGKILL)
-        run.wait()
-        deadline = time.monotonic() + 120
-        while self.state() != self.before and time.monotonic() < deadline:
-            time.sleep(0.1)
+        # The process that restores the containers holds the pipe until its last look at them.
+        print(run.communicate(timeout=120)[1], end="")
         self.assert_nothing_is_left()
 
     def test_a_node_that_does_not_come_up_is_the_reason(self):

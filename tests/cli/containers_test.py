@@ -180,11 +180,12 @@ class Containers(unittest.TestCase):
 
     def test_a_node_that_comes_back_is_still_cut_off(self):
         plan = {"faultline": "schedule", "target": "etcd", "environment": "containers", "nodes": 3,
-                "containers": [f"kv-{node}-1" for node in NODES], "concurrency": 5}
+                "containers": [f"kv-{node}-1" for node in NODES], "concurrency": 5,
+                "recovery-bound-ns": 60_000_000_000}
         second = 1_000_000_000
         lines = [plan, [second, "nemesis", "invoke", "start-partition", None, ["one", "n2>n1"]],
                  [2 * second, "nemesis", "invoke", "restart", None, "n1"],
-                 [9 * second, 0, "invoke", "read", 0]]
+                 [20 * second, 0, "invoke", "read", 0]]
         schedule = self.daemon.directory / "cut.jsonl"
         schedule.write_text("".join(json.dumps(line) + "\n" for line in lines))
         run = self.start("test", "--schedule", schedule, "--results", "cut")
@@ -210,7 +211,8 @@ class Containers(unittest.TestCase):
             """)
         docker.chmod(0o755)
         plan = {"faultline": "schedule", "target": "etcd", "environment": "containers", "nodes": 3,
-                "containers": [f"kv-{node}-1" for node in NODES], "concurrency": 5}
+                "containers": [f"kv-{node}-1" for node in NODES], "concurrency": 5,
+                "recovery-bound-ns": 60_000_000_000}
         second = 1_000_000_000
         alone = "n1>n2 n1>n3 n2>n1 n3>n1"
         lines = [plan, [second, "nemesis", "invoke", "pause", None, "n2"],

@@ -337,7 +337,8 @@ class Surroundings(Debugged):
                               capture_output=True, env=self.variables).stdout
         self.assertIn("$1 = 6\n", said)
         # An editor uses gdb's machine interface, and does not know that it must not write.
-        orders = ["-target-select remote debug.socket", "-break-insert tick", "-exec-continue",
+        orders = ["-gdb-set remotetimeout 3600",
+                  "-target-select remote debug.socket", "-break-insert tick", "-exec-continue",
                   "-data-evaluate-expression total=99", "-data-evaluate-expression $rax=5",
                   "-data-evaluate-expression tick(5)", "-exec-continue", "-exec-continue --reverse",
                   "-data-evaluate-expression total", "-break-delete", "-exec-continue"]

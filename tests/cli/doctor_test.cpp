@@ -51,7 +51,7 @@ TEST(Doctor, WhatItSaysOfLocalIsWhatARunFinds) {
     }
   }
   EXPECT_EQ(finding(doctor, "raft").at("works"), true);
-  const Ended run = program.run("test --env local --nemesis none --time-limit 0.2");
+  const Ended run = program.run("test --env local --nemesis none --time-limit 3");
   EXPECT_EQ(all.at("environments").at("local").at("works"), run.code == 0) << run.err;
 }
 

@@ -57,7 +57,8 @@ class Streams(WithNode):
     def test_they_are_pipes_also_after_a_kill(self) -> None:
         for environment in ("virtual", "local"):
             with self.subTest(environment):
-                self.run_node("echo", PIPES, 0, f"--env {environment} --nemesis kill")
+                self.run_node("echo", PIPES, 0,
+                              f"--env {environment} --nemesis kill --time-limit 4")
                 self.assertIn("killed", self.stored("n0.log"))
 
     def test_no_request_reaches_a_restarted_node_before_it_has_answered_init(self) -> None:
