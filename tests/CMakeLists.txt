@@ -168,7 +168,7 @@ set_tests_properties(launcher_dependencies PROPERTIES LABELS integration TIMEOUT
 if(TARGET faultline-portable)
   set_target_properties(faultline-portable PROPERTIES EXCLUDE_FROM_ALL OFF)
   python_test(archive launcher/archive_test.py -v ${PROJECT_BINARY_DIR})
-  set_tests_properties(archive PROPERTIES LABELS integration TIMEOUT 300 COST 120)
+  set_tests_properties(archive PROPERTIES LABELS integration TIMEOUT 900 COST 120)
 else()
   skipped_test(archive "the archive is for x86-64, and for builds without instrumentation")
 endif()

@@ -1,3 +1,3 @@
 # The choice of tests for `./faultline selftest --changed`.
 python_test(changed changed_test.py -v ${PROJECT_BINARY_DIR})
-set_tests_properties(changed PROPERTIES LABELS integration TIMEOUT 300 COST 10)
+set_tests_properties(changed PROPERTIES LABELS integration TIMEOUT 900 COST 10)

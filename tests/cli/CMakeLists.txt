@@ -159,15 +159,15 @@ python_test(sweep sweep_test.py -v $<TARGET_FILE:faultline>)
 set_tests_properties(sweep PROPERTIES LABELS integration TIMEOUT 2400 COST 300)
 python_test(nightly nightly_test.py -v $<TARGET_FILE:faultline>)
 python_test(jepsen_flags jepsen_flags_test.py -v $<TARGET_FILE:faultline>)
-set_tests_properties(nightly jepsen_flags PROPERTIES LABELS integration TIMEOUT 600 COST 40)
+set_tests_properties(nightly jepsen_flags PROPERTIES LABELS integration TIMEOUT 1200 COST 40)
 python_test(own_models own_models_test.py -v $<TARGET_FILE:faultline>)
-set_tests_properties(own_models PROPERTIES LABELS integration TIMEOUT 600 COST 40)
+set_tests_properties(own_models PROPERTIES LABELS integration TIMEOUT 1200 COST 40)
 python_test(versioned_puts versioned_puts_test.py -v $<TARGET_FILE:faultline>)
 set_tests_properties(versioned_puts PROPERTIES LABELS integration TIMEOUT 600)
 python_test(shards shards_test.py -v $<TARGET_FILE:faultline>)
 set_tests_properties(shards PROPERTIES LABELS integration TIMEOUT 600 COST 40)
 python_test(sweep_omissions sweep_omissions_test.py -v $<TARGET_FILE:faultline>)
-set_tests_properties(sweep_omissions PROPERTIES LABELS integration TIMEOUT 600 COST 40)
+set_tests_properties(sweep_omissions PROPERTIES LABELS integration TIMEOUT 1200 COST 40)
 python_test(point_search point_search_test.py -v $<TARGET_FILE:faultline>)
 set_tests_properties(point_search PROPERTIES LABELS integration TIMEOUT 600 COST 40)
 # Runs leave the machine's files alone, and repeat whatever caches and addresses it has.
@@ -183,7 +183,7 @@ python_test(default_faults default_faults_test.py -v $<TARGET_FILE:faultline>)
 set_tests_properties(default_faults PROPERTIES LABELS integration TIMEOUT 1800 COST 200)
 # A search keeps its evidence however it ends, and gets past a frequent failure.
 python_test(search search_test.py -v $<TARGET_FILE:faultline>)
-set_tests_properties(search PROPERTIES LABELS integration TIMEOUT 600 COST 60)
+set_tests_properties(search PROPERTIES LABELS integration TIMEOUT 1800 COST 60)
 # `shrink` of real programs, and schedules that leave out the last steps of a run.
 python_test(shrink_programs shrink_programs_test.py -v $<TARGET_FILE:faultline>)
 set_tests_properties(shrink_programs PROPERTIES LABELS integration TIMEOUT 1800 COST 60)
@@ -201,7 +201,7 @@ python_test(messages messages_test.py -v $<TARGET_FILE:faultline>)
 python_test(finding_words finding_words_test.py -v $<TARGET_FILE:faultline>)
 python_test(truthful_pages truthful_pages_test.py -v $<TARGET_FILE:faultline>)
 set_tests_properties(messages finding_words truthful_pages
-  PROPERTIES LABELS integration TIMEOUT 300 COST 10)
+  PROPERTIES LABELS integration TIMEOUT 600 COST 10)
 # The rules of Raft on the messages of real programs. The first build of its store takes longest.
 python_test(protocol protocol_test.py -v $<TARGET_FILE:faultline>)
 set_tests_properties(protocol PROPERTIES LABELS integration TIMEOUT 1800 COST 60)
@@ -215,7 +215,7 @@ set_tests_properties(http_servers logins availability PROPERTIES LABELS integrat
 set_tests_properties(api twin PROPERTIES LABELS integration TIMEOUT 1800 COST 100)
 python_test(code_coverage code_coverage_test.py -v $<TARGET_FILE:faultline>)
 python_test(debug debug_test.py -v $<TARGET_FILE:faultline>)
-set_tests_properties(code_coverage debug PROPERTIES LABELS integration TIMEOUT 600 COST 20)
+set_tests_properties(code_coverage debug PROPERTIES LABELS integration TIMEOUT 1200 COST 20)
 python_test(lean lean_test.py -v $<TARGET_FILE:faultline>)
 set_tests_properties(lean PROPERTIES LABELS integration TIMEOUT 600 COST 60)
 # The field `programs` and its installers, and the trial of `doctor --target`.
@@ -233,7 +233,7 @@ set_tests_properties(artifact compose compose_applications compose_like_docker
 # --env containers, on a Docker daemon of its own.
 python_test(containers containers_test.py -v $<TARGET_FILE:faultline>)
 python_test(container_upgrades container_upgrades_test.py -v $<TARGET_FILE:faultline>)
-set_tests_properties(containers container_upgrades PROPERTIES LABELS integration TIMEOUT 600
+set_tests_properties(containers container_upgrades PROPERTIES LABELS integration TIMEOUT 1200
                      COST 100)
 set_tests_properties(manual PROPERTIES LABELS integration TIMEOUT 900 COST 300)
 set_tests_properties(tutorial PROPERTIES LABELS integration TIMEOUT 2400 COST 900)

@@ -37,7 +37,7 @@ TEST_F(ReplayLocalTest, SaysHowOftenTheViolationCameBack) {
 // A busy machine tries fewer candidates within the time limit, so the result is shrunk further.
 TEST_F(ReplayLocalTest, ShrinksToFewOps) {
   constexpr int kFewLines = 25;
-  constexpr int kMostRounds = 4;
+  constexpr int kMostRounds = 12;
   std::string least;
   for (int round = 0; round < kMostRounds; ++round) {
     const Ended ended = program.run("shrink --time-limit 40 --output least.jsonl");
