@@ -90,8 +90,8 @@ Task<Op> ClientTrial::call(Op op) {
   co_return done;
 }
 
-// Returns the first outcome that is accepted, or else the last one in time. Once an attempt has had
-// an unknown outcome, the operation may have taken effect, so it is undone before each repetition.
+// Returns the first outcome that is accepted, or else the last one in time. A cas or dequeue
+// that has had an unknown outcome may have taken effect, so it is undone before each repetition.
 Task<Op> ClientTrial::insist(Op op, Accepts accepts) {
   Clock& clock = parts_.environment->clock();
   const Time deadline = clock.now() + std::exchange(patience_, limits_.usual);
@@ -172,14 +172,16 @@ Task<bool> ClientTrial::try_sample(const std::string& object, Op op) {
   co_return has_succeeded(done);
 }
 
-// A change is repeated only if it has certainly had no effect.
+// A change other than a write is repeated only if it has certainly had no effect.
 Task<> ClientTrial::try_probes(const std::string& object, std::int64_t key) {
   const std::vector<Probe> probes = probes_after_samples(object, key, written_, entry_.has_one_key);
   for (const Probe& probe : probes) {
     if (std::ranges::count(functions_, probe.op.f) == 0) continue;
     if (is_stuck() || !can_go_on()) break;
     const Accepts is_final = [&probe](const Op& done) {
-      return probe.is_met_by(done) || (done.f != f::kRead && done.type != OpType::fail);
+      const bool can_be_repeated =
+          done.f == f::kRead || done.f == f::kWrite || done.type == OpType::fail;
+      return probe.is_met_by(done) || !can_be_repeated;
     };
     const Op done = co_await insist(probe.op, is_final);
     const std::string name = fmt::format("{} {}", object, probe.name);

@@ -17,7 +17,7 @@ namespace faultline::doctor {
 // one finds something. `appends`: transactions append to lists, and do not write registers.
 std::vector<Op> sample_operations(std::string_view object, std::int64_t key, bool appends);
 
-// Returns the operation that undoes a sample, if the sample cannot succeed twice in a row.
+// Returns the operation that undoes the sample cas or dequeue, and nullopt for any other sample.
 std::optional<Op> undoing_of(const Op& sample);
 
 // Returns what an answer lacks after the samples before it, or an empty text. `written` is the

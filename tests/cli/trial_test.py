@@ -18,7 +18,7 @@ for op in map(json.loads, sys.stdin):
     file.write_text(json.dumps(held))
     print(json.dumps({"type": "ok"} | ({"value": held} if op["f"] == "read" else {})), flush=True)
 """
-# Its first cas and its first dequeue take effect, but their answers are lost.
+# Its first cas, its first dequeue and its first write of 5 take effect, but their answers are lost.
 LOSES_ANSWERS = """import json, pathlib, sys
 for op in map(json.loads, sys.stdin):
     f, file = op["f"], pathlib.Path(sys.argv[1]) / f"key-{op['key']}"
@@ -30,7 +30,7 @@ for op in map(json.loads, sys.stdin):
     elif f == "dequeue" and held is None: answer = {"type": "fail", "error": "empty"}
     elif f == "dequeue": held = None
     file.write_text(json.dumps(held))
-    if f in ("cas", "dequeue") and not file.with_name(f).exists():
+    if (f in ("cas", "dequeue") or op.get("value") == 5) and not file.with_name(f).exists():
         file.with_name(f).touch()
         answer = {"type": "info", "error": "timeout"}
     print(json.dumps(answer), flush=True)
@@ -88,6 +88,7 @@ class Trial(ScratchTarget):
                       workloads=["register", "queue"])
         steps = self.steps()
         self.assertEqual(steps["register read again"]["detail"], "ok: 2")
+        self.assertTrue(steps["register same value"]["works"])
         self.assertEqual(steps["queue dequeue"]["detail"], "ok: 1")
 
     def test_logs_and_transactions_that_only_append_are_tried(self) -> None:
