@@ -158,7 +158,8 @@ class Upgrades(unittest.TestCase):
                                stderr=subprocess.PIPE, text=True)
         self.addCleanup(run.kill)
         while '"info","upgrade"' not in self.stored("history.jsonl"):
-            self.assertIsNone(run.poll())
+            if run.poll() is not None:
+                self.fail(run.stderr.read())
             time.sleep(0.05)
         copy = self.daemon.docker("ps", "--quiet", "--filter", "ancestor=kv:2")
         found = json.loads(self.daemon.docker("inspect", copy))[0]

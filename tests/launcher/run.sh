@@ -71,9 +71,10 @@ wait $launcher || true
 rm hold1
 flock -w 60 build/.lock true || fail "the build went on without the launcher"
 rm hold2
+sleep 3  # A build that went on without the lock would begin its last step in this time.
+[ "$(wc -l <steps)" -lt 3 ] || fail "the last step has begun without the launcher"
 
 [ "$(./faultline a b 2>err)" = 'one: a b' ] || fail "it did not become the program: $(cat err)"
-grep -q 'waiting for another build' err && fail "the killed build still has the lock"
 grep -q 'steps on' err || fail "it did not say how many steps there are: $(cat err)"
 
 : >steps

@@ -93,7 +93,7 @@ TEST_F(WatchClientTest, StaysAtASilentNodeOnlyIfToldTo) {
     watch();
     newest = 9;
     EXPECT_EQ(watch().error, kTimeout);
-    EXPECT_THAT(asked_from, testing::MatchesRegex(silent == Silent::stay ? "8" : "89+"));
+    EXPECT_THAT(asked_from, testing::MatchesRegex(silent == Silent::stay ? "8" : "89{1,6}"));
   }
 }
 

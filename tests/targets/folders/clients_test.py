@@ -81,7 +81,8 @@ NOT_BESIDE_EACH_OTHER = ["galera"]
 # of them are too heavy for a test.
 LIGHT_WITH_PROGRAMS = ["raft-go"]
 MEANT = ("mismatch", "empty", "taken", "not-held")  # failures that say something of the object
-TOO_SLOW = ("no-majority", "TimeoutError")  # errors of a change that a busy machine causes
+TOO_SLOW = ("no-majority", "TimeoutError")  # On a busy machine, a change may end with these.
+UNKNOWN_CHANGES = (("write", "info"), ("cas", "info"))
 
 
 def first_value(choices):
@@ -240,7 +241,7 @@ class ClientsTest(unittest.TestCase):
         for f, argument, expected in script:
             deadline = time.monotonic() + PATIENCE
             while (answer := client.ask(f, argument)).get("error", "mismatch") not in MEANT:
-                if f not in ("write", "cas") or answer["error"] not in TOO_SLOW:
+                if (f, answer["type"]) not in UNKNOWN_CHANGES or answer["error"] not in TOO_SLOW:
                     self.assertEqual(answer["type"], "fail", answer)  # so it can be asked again
                 elif f == "cas" and expected == OK:  # It may have happened, so undo it.
                     self.follow(client, [("write", argument[0], OK)])
