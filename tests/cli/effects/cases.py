@@ -315,11 +315,14 @@ def actions():
         return Case(step(verb, nodes="c", via="b", expect="any"), check, "via", works={"sim"},
                     observable={"sim"}, before=list(before), after=[write(1)])
 
+    def has_moved_to_c(run):
+        """The history has only samples of who leads. On a busy machine, they may miss a."""
+        return run.leaders() == "ac" if run.is_simulated else run.leaders().endswith("c")
+
     removal = [step("remove-member", nodes="c")]
     demotion = [step("kill", nodes="b"), write(1, via="a", expect="fail")]
     return [
-        Case(step("hand-over", nodes="c"), lambda run: run.leaders() == "ac", "nodes",
-             after=[wait("1s"), write(1)]),
+        Case(step("hand-over", nodes="c"), has_moved_to_c, "nodes", after=[wait("1s"), write(1)]),
         Case(removal[0], lambda run: "ab" in run.links() and "ac" not in run.links(), "nodes",
              after=look(), observable=PROGRAMS),
         Case(removal[0], lambda run: run.code == 0, after=demotion, works={"sim"},
