@@ -237,7 +237,7 @@ set_tests_properties(containers container_upgrades PROPERTIES LABELS integration
                      COST 100)
 set_tests_properties(manual PROPERTIES LABELS integration TIMEOUT 900 COST 300)
 # The tutorial's commands shrink within a minute on the clock, so they need a core to themselves.
-# It starts first, since it would otherwise wait for its places until the end.
+# The highest COST starts it first. Later, CTest would hardly ever have three free slots at once.
 set_tests_properties(tutorial PROPERTIES LABELS integration TIMEOUT 2400 COST 1000 PROCESSORS 3)
 # These programs of Python end with 0 when they skip their tests.
 set_tests_properties(containers container_upgrades tutorial

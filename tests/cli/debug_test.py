@@ -337,6 +337,7 @@ class Surroundings(Debugged):
                               capture_output=True, env=self.variables).stdout
         self.assertIn("$1 = 6\n", said)
         # An editor uses gdb's machine interface, and does not know that it must not write.
+        # By default, gdb repeats a request after 2 s, and the second answer then confuses it.
         orders = ["-gdb-set remotetimeout 3600",
                   "-target-select remote debug.socket", "-break-insert tick", "-exec-continue",
                   "-data-evaluate-expression total=99", "-data-evaluate-expression $rax=5",

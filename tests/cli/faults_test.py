@@ -18,6 +18,7 @@ USAGE = 254
 ENVIRONMENTS = ("local", "virtual")
 
 # The setting says what a node does when it gets SIGTERM. It never syncs its file.
+# With `hidden`, the inner shell crashes only after the outer one has ended.
 NODE = """
 how=$1
 case $how in

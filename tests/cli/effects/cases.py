@@ -316,7 +316,7 @@ def actions():
                     observable={"sim"}, before=list(before), after=[write(1)])
 
     def has_moved_to_c(run):
-        """The history has only samples of who leads. On a busy machine, they may miss a."""
+        """Who leads is only sampled, so a busy machine may not record the first leader."""
         return run.leaders() == "ac" if run.is_simulated else run.leaders().endswith("c")
 
     removal = [step("remove-member", nodes="c")]
